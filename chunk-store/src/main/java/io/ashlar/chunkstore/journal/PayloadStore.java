@@ -427,9 +427,13 @@ public final class PayloadStore implements AutoCloseable {
 
     /**
      * Likewise, if the index names pages no more then that were not given up one by one: {@link
-     * #free(int[])} is told of them later.
+     * #free(int[])} is told of them later. The record does not list those pages, so recovery must
+     * have no reason to verify them: all earlier commits are synced before it is written.
      */
     public void commitDrop(byte[] batch) throws IOException {
+        if (!isAllForced()) {
+            force();
+        }
         commit(JournalRecord.DROP, batch);
     }
 

@@ -44,7 +44,7 @@ final class Recovery {
         Journal.Position at = begin();
         long forced = superblock.former();
         for (JournalRecord next = read(at); next != null; next = read(at)) {
-            forced = Math.max(forced, next.forced());
+            forced = Math.max(forced, forcedBefore(next));
             doubtful.add(new Doubtful(at, next.written(), next.freed()));
             at = after(at, next);
             while (!doubtful.isEmpty() && doubtful.getFirst().position.sequence() <= forced) {
@@ -58,6 +58,16 @@ final class Recovery {
             doubtful.removeIf(record -> record.position.sequence() >= given);
         }
         return at;
+    }
+
+    /**
+     * The last record that counts as synced, given that this one exists. Pages of a dropped group
+     * are punched or reused although no record lists them as freed, so payloads before a drop are
+     * never verified. Earlier releases did not sync before a drop record; if power failed during
+     * that one commit, a missing payload reads as corrupt instead of undoing later commits.
+     */
+    private static long forcedBefore(JournalRecord record) {
+        return record.kind() == JournalRecord.DROP ? record.sequence() - 1 : record.forced();
     }
 
     private Journal.Position begin() {
