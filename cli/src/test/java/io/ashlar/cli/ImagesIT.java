@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Images as other programs write them: the volume has their disk, or the advice leads there. */
+@Tag("interfaces")
+@Tag("needs.qemu-utils")
+@Tag("needs.xz-utils")
 class ImagesIT {
     private static final int MIB = 1 << 20;
     private static final int DISK_BYTES = 3 * MIB;

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** CHAP on a real socket, by Debian's tools ({@code libiscsi-bin}, {@code qemu-utils}). */
+@Tag("interfaces")
+@Tag("needs.libiscsi-bin")
 final class ChapIT {
     private static final String HOST = "iqn.2026-11.test:chap";
     private static final String SECRET = "correct-horse-1";

@@ -10,9 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A target on a real socket, used by Debian's tools ({@code libiscsi-bin}, {@code qemu-utils}). */
+@Tag("interfaces")
+@Tag("needs.libiscsi-bin")
+@Tag("needs.qemu-block-extra")
+@Tag("needs.qemu-utils")
 final class InitiatorsIT {
     private final List<IscsiTarget> targets =
             RamTargetMain.start(RamTargetMain.volumes(), "127.0.0.1", 0);

@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that garbles all later 16-byte commands if COMPARE AND WRITE is not there. Of some suites each
  * test does: they close the session, and the next would be skipped.
  */
+@Tag("interfaces")
 final class IscsiTestCuIT {
     private static final long SUITE_SECONDS = 180;
 

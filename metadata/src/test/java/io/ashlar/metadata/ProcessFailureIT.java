@@ -22,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real processes that are killed, paused and started on damaged logs. */
+@Tag("cluster")
 class ProcessFailureIT {
     @TempDir Path root;
     private final UUID clusterId = UUID.randomUUID();

@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes in surroundings that are wrong: one clear line each, and nothing damaged. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("faults")
 class StartupErrorsIT {
     private static final UUID CLUSTER = UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8");
     private static final UUID OTHER = UUID.fromString("6ba7b811-9dad-41d1-80b4-00c04fd430c8");

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -46,6 +47,7 @@ final class MutantTest {
     }
 
     @Test
+    @Tag("mutants")
     void everyMutantIsCaught() throws IOException {
         // A protocol change that makes a mutant survive has made the simulation blind.
         Mutant only = Seeds.mutant();

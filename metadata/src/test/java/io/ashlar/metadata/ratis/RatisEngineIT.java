@@ -24,10 +24,12 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traps of Ratis, each as it was met: silent ends, poisoned entries, formatted directories. */
+@Tag("cluster")
 class RatisEngineIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 

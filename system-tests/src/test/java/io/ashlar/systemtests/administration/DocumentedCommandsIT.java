@@ -12,10 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** The commands of the pages on daily work and on hosts, as printed there and in that order. */
+@Tag("interfaces")
+@Tag("needs.qemu-block-extra")
+@Tag("needs.qemu-utils")
 final class DocumentedCommandsIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path DIRECTORY =

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -28,6 +29,9 @@ import tools.jackson.databind.JsonNode;
  * test fails for those that the completion script knows and nobody ran.
  */
 @Order(85)
+@Tag("interfaces")
+@Tag("needs.gcc")
+@Tag("needs.libc6-dev")
 final class EveryVerbIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path TARGET = Path.of(System.getProperty("ashlar.target"));

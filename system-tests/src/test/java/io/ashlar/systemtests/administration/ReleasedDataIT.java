@@ -17,6 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * the first start. The data lies beside the repository; without it there is nothing to test.
  */
 @Order(20)
+@Tag("needs.zstd")
 final class ReleasedDataIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path RELEASED = HOME.resolve("../shared/released").normalize();

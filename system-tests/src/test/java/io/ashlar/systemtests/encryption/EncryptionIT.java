@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -33,6 +34,7 @@ import tools.jackson.databind.JsonNode;
  * secret; and without the key the volume stays closed, and opens again with it.
  */
 @Order(91)
+@Tag("volumes")
 final class EncryptionIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path TARGET = Path.of(System.getProperty("ashlar.target"));

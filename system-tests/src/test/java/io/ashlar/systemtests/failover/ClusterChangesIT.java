@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -25,6 +26,7 @@ import tools.jackson.databind.JsonNode;
  * more nodes than the others expect.
  */
 @Order(78)
+@Tag("cluster")
 final class ClusterChangesIT {
     private static final int GROUPS = 64;
     private static final int REPLICAS = 3;

@@ -3,7 +3,6 @@ package io.ashlar.systemtests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
@@ -11,6 +10,7 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(60)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class CrashAllIT {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration LOAD = Duration.ofSeconds(6);
 
     @Test
-    @InTurn(1)
     void everyAcknowledgedWriteSurvivesTheDeathOfAllNodesAtOnce(DevCluster cluster)
             throws Exception {
         // Protects `sync`: an answer means stable storage on every member in sync.

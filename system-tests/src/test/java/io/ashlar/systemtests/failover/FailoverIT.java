@@ -3,7 +3,6 @@ package io.ashlar.systemtests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.load.LoadPlan;
@@ -13,6 +12,7 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,7 +32,6 @@ final class FailoverIT {
 
     @Test
     @Order(1)
-    @InTurn({1, 2})
     void hostGoesOnWhenItsOwnIngressIsAmongTheKilled(DevCluster cluster) throws Exception {
         // Protects R1, R5 and F1 where it matters: a real cluster, a host that repeats, kill -9.
         int lun = cluster.volume(VOLUME, SIZE);
@@ -53,6 +52,7 @@ final class FailoverIT {
 
     @Test
     @Order(2)
+    @Tag("failover")
     void withTwoNodesDownTheHostWaitsAndThenGoesOn(DevCluster cluster) throws Exception {
         // Protects the choice of no answer over a wrong one: below two copies nothing is accepted.
         int lun = cluster.volume(VOLUME, SIZE);

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(55)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class FailoverPausesIT {
     private static final String VOLUME = "pauses";
     private static final int KILLS = Integer.getInteger("ashlar.kills", 6);

@@ -1,13 +1,13 @@
 package io.ashlar.systemtests.failover;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.referee.FioLoad;
 import io.ashlar.systemtests.referee.NbdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,12 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** fio through a node that stays up sees no error while the others die, one after the other. */
 @Order(45)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
+@Tag("needs.fio")
+@Tag("needs.qemu-block-extra")
+@Tag("needs.qemu-utils")
 final class FioFailoverIT {
     private static final String VOLUME = "fio";
     private static final Duration END_TIMEOUT = Duration.ofMinutes(4);
 
     @Test
-    @InTurn(0)
     void fioSeesNoErrorThroughANodeThatStaysUp(DevCluster cluster, @TempDir Path directory)
             throws Exception {
         // Protects hosts without multipath: forwarding hides the death of any other node.

@@ -3,7 +3,6 @@ package io.ashlar.systemtests.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.load.LoadPlan;
@@ -12,6 +11,7 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(42)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class PausedNodeIT {
     private static final String VOLUME = "paused";
     private static final String SIZE = "128MiB";
@@ -39,7 +40,6 @@ final class PausedNodeIT {
             MultipathOptions.DEFAULT.withCommand(Duration.ofSeconds(2));
 
     @Test
-    @InTurn({0, 2})
     void aPausedOwnerDoesNoHarmWhenItWakes(DevCluster cluster) throws Exception {
         // Protects F1 and F2: what a deposed owner still holds is refused, by its age or epoch.
         int lun = cluster.volume(VOLUME, SIZE);
@@ -58,7 +58,6 @@ final class PausedNodeIT {
     }
 
     @Test
-    @InTurn(1)
     void aPausedForwarderDoesNoHarmWhenItWakes(DevCluster cluster) throws Exception {
         // Protects F1: what a forwarder kept is not done any more. Nothing need be refused for
         // that: the host's aborts come right behind, or the owner's ping finds nobody.

@@ -14,6 +14,7 @@ import io.ashlar.systemtests.multipath.StallingLink;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(40)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class StalledPathIT {
     private static final String VOLUME = "stalled";
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);

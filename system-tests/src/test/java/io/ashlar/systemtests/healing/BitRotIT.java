@@ -3,7 +3,6 @@ package io.ashlar.systemtests.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.load.LoadPlan;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Order(70)
 @ExtendWith(WithCluster.class)
+@Tag("faults")
 final class BitRotIT {
     private static final String VOLUME = "rot";
     private static final int ROTTEN = 2;
@@ -51,7 +52,6 @@ final class BitRotIT {
     private final SplittableRandom random = new SplittableRandom(11);
 
     @Test
-    @InTurn({0, 2})
     void flippedBytesAreServedFromOthersAndScrubRepairsThem(DevCluster cluster) throws Exception {
         // Protects "damaged blocks are never returned", and that they do not pile up unseen.
         int lun = cluster.volume(VOLUME, "256MiB");
@@ -88,7 +88,6 @@ final class BitRotIT {
     }
 
     @Test
-    @InTurn(1)
     void aDeviceWithoutItsManifestIsTakenOutAndReplaced(DevCluster cluster) throws Exception {
         // Protects a node with one rotten disk from ending at every start, and what was on it.
         int lun = cluster.volume(VOLUME, "256MiB");

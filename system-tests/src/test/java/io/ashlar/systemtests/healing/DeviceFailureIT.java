@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.FailingDisk;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.load.LoadPlan;
 import io.ashlar.systemtests.load.VerifyingLoad;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.JsonNode;
@@ -26,6 +26,9 @@ import tools.jackson.databind.JsonNode;
 /** Disks fail and fill up under running nodes of two disks each. */
 @Order(80)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("faults")
+@Tag("needs.gcc")
+@Tag("needs.libc6-dev")
 final class DeviceFailureIT {
     private static final int NODE = 2;
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
@@ -68,7 +71,6 @@ final class DeviceFailureIT {
 
     @Test
     @Order(2)
-    @InTurn({0, 2})
     void aFullDeviceRefusesKeepsWhatItHasAndServesAgainAfterDeletes() throws Exception {
         // Protects data from a disk that is full to the brim, and the way out of that.
         withLogs(DeviceFailureIT::fillTheDevices);

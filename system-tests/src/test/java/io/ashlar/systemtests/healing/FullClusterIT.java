@@ -3,7 +3,6 @@ package io.ashlar.systemtests.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.multipath.HardError;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
  * has to come out of the same last bytes.
  */
 @Order(81)
+@Tag("faults")
+@Tag("needs.root")
 final class FullClusterIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int NODES = 3;
@@ -32,7 +34,6 @@ final class FullClusterIT {
     private static final int AGAIN_MIB = 64;
 
     @Test
-    @InTurn(1)
     void aFullClusterSurvivesARestartAndGivesRoomBack() throws Exception {
         // Protects all copies at once: they fill up together, and are emptied together.
         Path home = Path.of(System.getProperty("ashlar.home"));

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(47)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class AbortsIT {
     private static final String VOLUME = "aborts";
     private static final Duration PATIENCE = Duration.ofSeconds(30);

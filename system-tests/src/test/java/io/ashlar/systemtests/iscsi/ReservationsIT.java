@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(46)
 @ExtendWith(WithCluster.class)
+@Tag("interfaces")
 final class ReservationsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int BLOCK_BYTES = 512;

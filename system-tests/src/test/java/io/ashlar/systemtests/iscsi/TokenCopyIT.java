@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(47)
 @ExtendWith(WithCluster.class)
+@Tag("interfaces")
 final class TokenCopyIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 512;

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A virtual machine whose only disk is a volume, attached by QEMU's own initiator. */
 @Order(82)
 @ExtendWith(WithCluster.class)
+@Tag("kernel")
+@Tag("needs.root")
 final class BootFromVolumeIT {
     private static final String VOLUME = "root";
     private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(2);

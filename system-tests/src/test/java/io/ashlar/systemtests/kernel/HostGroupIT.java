@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(88)
 @ExtendWith(WithLab.class)
+@Tag("kernel")
+@Tag("needs.root")
 final class HostGroupIT {
     private static final String GROUP = "hypervisors";
     private static final String HOST_A = "iqn.2001-04.org.example:group-a";

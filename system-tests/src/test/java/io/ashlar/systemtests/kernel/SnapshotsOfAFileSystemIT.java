@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -16,6 +17,8 @@ import tools.jackson.databind.JsonNode;
 /** Snapshots of a volume on which a Linux host has a file system in use, shown by clones. */
 @Order(89)
 @ExtendWith(WithLab.class)
+@Tag("kernel")
+@Tag("needs.root")
 final class SnapshotsOfAFileSystemIT {
     private static final String VOLUME = "files";
     private static final String CLONE = "clone-";

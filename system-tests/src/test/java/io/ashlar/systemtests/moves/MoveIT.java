@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -23,6 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** Volumes move from node to node under load; their hosts notice a pause at most. */
 @Order(35)
 @ExtendWith(WithCluster.class)
+@Tag("cluster")
 final class MoveIT {
     private static final Duration STOP_TIMEOUT = Duration.ofMinutes(1);
     private static final int MOVES = 6;

@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import tools.jackson.databind.JsonNode;
 /** Volumes move from pool to pool with their snapshots, while hosts write (ADR 18). */
 @Order(83)
 @ExtendWith(WithCluster.class)
+@Tag("cluster")
 final class MovePoolIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String VOLUME = "travels";

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -25,6 +26,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Order(75)
 @ExtendWith(WithCluster.class)
+@Tag("faults")
 final class OverloadIT {
     private static final int INITIATORS = 64;
     private static final int QUEUE_DEPTH = 128;

@@ -3,12 +3,12 @@ package io.ashlar.systemtests.overload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.InTurn;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import java.time.Duration;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -16,6 +16,7 @@ import tools.jackson.databind.JsonNode;
 /** What hosts get of a volume or a pool with limits, and what is shown of it. */
 @Order(74)
 @ExtendWith(WithCluster.class)
+@Tag("volumes")
 final class QosIT {
     private static final int QUEUE_DEPTH = 16;
     private static final Duration MEASURED = Duration.ofSeconds(30);
@@ -23,14 +24,12 @@ final class QosIT {
     private static final Percentage EXACT = Percentage.withPercentage(5);
 
     @Test
-    @InTurn({0, 2})
     void theRateIsTheLimitUntilItIsLifted(DevCluster cluster) throws Exception {
         // Protects what a limit promises: 5 % over 30 s, and an end within a second.
         limit(cluster, 4096, "--iops", "150", 150);
     }
 
     @Test
-    @InTurn(1)
     void theBandwidthIsTheLimitUntilItIsLifted(DevCluster cluster) throws Exception {
         // Protects the same in bytes, of which large commands take many.
         limit(cluster, 256 << 10, "--bandwidth", "5MiB", 20);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** A file system travels through one node in and through another out. */
 @Order(10)
 @ExtendWith(WithCluster.class)
+@Tag("needs.qemu-block-extra")
+@Tag("needs.qemu-utils")
+@Tag("needs.e2fsprogs")
 final class FileSystemImageIT {
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 

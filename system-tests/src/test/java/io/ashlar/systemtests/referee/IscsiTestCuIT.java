@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Order(20)
 @ExtendWith(WithCluster.class)
+@Tag("needs.libiscsi-bin")
 final class IscsiTestCuIT {
     private static final String VOLUME = "conformance";
     private static final Duration SUITE_TIMEOUT = Duration.ofMinutes(3);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,9 @@ import tools.jackson.databind.json.JsonMapper;
 /** Copies of volumes in files and on another cluster are what the volumes were, or are refused. */
 @Order(39)
 @ExtendWith(WithCluster.class)
+@Tag("volumes")
+@Tag("needs.qemu-block-extra")
+@Tag("needs.qemu-utils")
 final class ExportImportIT {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Path TARGET = Path.of(System.getProperty("ashlar.target"));

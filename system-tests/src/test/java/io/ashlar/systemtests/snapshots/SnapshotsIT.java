@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -169,6 +170,7 @@ final class SnapshotsIT {
     }
 
     @Test
+    @Tag("volumes")
     void hostsHardlyNoticeThatSnapshotsComeAndGo(DevCluster cluster) throws Exception {
         // Protects who takes one each minute: it is a moment's pause, and its end is none.
         int lun = cluster.volume("often", "128MiB");

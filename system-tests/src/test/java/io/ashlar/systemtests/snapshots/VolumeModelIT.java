@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +32,7 @@ import tools.jackson.databind.JsonNode;
  */
 @Order(36)
 @ExtendWith(WithCluster.class)
+@Tag("volumes")
 final class VolumeModelIT {
     private static final int STEPS = Integer.getInteger("model.steps", 250);
     private static final long SEED = Long.getLong("model.seed", 37);
