@@ -64,6 +64,9 @@
     <jacoco.version>0.8.15</jacoco.version>
     <nullaway.version>0.14.3</nullaway.version>
     <spotless.version>3.11.0</spotless.version>
+    <errorprone.checks>-XepDisableAllWarnings -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR</errorprone.checks>
+    <!-- Test classes that are older than Error Prone's check of tests and do not pass it. Do not add to the list. -->
+    <errorprone.exempt>AllocationLength|CodecPropertyTest|CommandSetTest|EveryVerbIT|FakeTransport|FormerLogTest|Front|FuzzedUnits|ImagesIT|LayersTest|LogTailTest|PacedWritingTest|ParameterListFuzz|PduStreamTest|ProcessFailureIT|RatisEngineIT|RequestWriter|ReservationTest|ReserveCommandsTest|Samples|SgPersistIT|TestCuOutput|VerifyingLoadTest</errorprone.exempt>
 
     <!-- Every JVM that runs our code: what it may do, and checks that are on in tests. -->
     <ashlar.jvm.flags>--enable-native-access=ALL-UNNAMED</ashlar.jvm.flags>
@@ -166,11 +169,9 @@
           <showWarnings>true</showWarnings>
           <failOnWarning>true</failOnWarning>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:CheckReturnValue:OFF -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:StringSplitter:OFF -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:OperatorPrecedence:ERROR -Xep:DefaultCharset:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:FallThrough:ERROR</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
@@ -191,15 +192,22 @@
         </configuration>
         <executions>
           <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-serial,-this-escape</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+          <execution>
             <!-- Tests are not null-checked: a NullPointerException there is a failed test. -->
             <id>default-testCompile</id>
             <configuration>
-              <annotationProcessorPaths combine.self="override"/>
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all,-processing,-serial,-this-escape,-try</arg>
-                <arg>-proc:none</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
+              <compilerArgs combine.children="append">
+                <!-- "path": a module without main code has no target/classes, which Maven puts on the path. -->
+                <arg>-Xlint:all,-processing,-serial,-this-escape,-try,-path</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.checks} -Xep:DefaultLocale:OFF -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/(${errorprone.exempt})[.]java</arg>
               </compilerArgs>
             </configuration>
           </execution>
