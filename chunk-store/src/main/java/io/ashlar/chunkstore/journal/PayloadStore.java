@@ -207,8 +207,9 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     static PayloadStore open(
-            PageFile file, PageFile mapFile, int mapLogPages, long tag, Room room, Index index)
+            PageFile blocks, PageFile mapFile, int mapLogPages, long tag, Room room, Index index)
             throws IOException {
+        PageFile file = new FailStopFile(blocks);
         Superblock begin = Journal.begin(file, tag);
         long firstPage = Superblock.COUNT + (long) begin.ringPages();
         PageMap map = PageMap.open(mapFile, tag, firstPage, mapLogPages);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that keeps any subset of what was not forced when its power is cut: of each page what was
@@ -40,6 +41,7 @@ final class ForgetfulDisk implements PageFile {
     private final Map<Long, List<byte[]>> since = new HashMap<>();
     private final Power power;
     private long pages;
+    private volatile @Nullable Runnable beforeFailure;
 
     ForgetfulDisk() {
         this(new Power());
@@ -72,6 +74,13 @@ final class ForgetfulDisk implements PageFile {
     @Override
     public void force() throws IOException {
         power.use();
+        Runnable action = beforeFailure;
+        if (action != null) {
+            beforeFailure = null;
+            since.clear();
+            action.run();
+            throw new IOException("Input/output error");
+        }
         since.forEach((page, versions) -> stable.put(page, versions.getLast()));
         since.clear();
     }
@@ -93,6 +102,20 @@ final class ForgetfulDisk implements PageFile {
             stable.remove(page);
             since.remove(page);
         }
+    }
+
+    /** The next force drops the dirty pages, runs the action and fails. Later ones succeed. */
+    void failNextForce(Runnable action) {
+        beforeFailure = action;
+    }
+
+    /** A copy with everything that was written, as the end of a process leaves it. */
+    ForgetfulDisk afterKill() {
+        ForgetfulDisk copy = new ForgetfulDisk();
+        copy.stable.putAll(stable);
+        since.forEach((page, versions) -> copy.stable.put(page, versions.getLast()));
+        copy.pages = pages;
+        return copy;
     }
 
     /** Power goes, and comes back. */

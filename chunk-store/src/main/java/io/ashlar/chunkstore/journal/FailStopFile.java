@@ -1,0 +1,73 @@
+package io.ashlar.chunkstore.journal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file on which every fsync fails once one has failed.
+ *
+ * <p>Linux reports a write-back error once per open file and marks the lost pages clean. If a
+ * checkpoint's fsync took the error, the write thread's would succeed and acknowledge lost data. So
+ * fsyncs run one at a time, and the first error is kept.
+ */
+final class FailStopFile implements PageFile {
+    private final PageFile file;
+    private final ReentrantLock syncing = new ReentrantLock();
+
+    /** Guarded by {@link #syncing}. */
+    private @Nullable IOException failure;
+
+    FailStopFile(PageFile file) {
+        this.file = file;
+    }
+
+    @Override
+    public void force() throws IOException {
+        syncing.lock();
+        try {
+            if (failure != null) {
+                throw new IOException("an earlier fsync failed: " + failure.getMessage(), failure);
+            }
+            try {
+                file.force();
+            } catch (IOException e) {
+                failure = e;
+                throw e;
+            }
+        } finally {
+            syncing.unlock();
+        }
+    }
+
+    @Override
+    public void write(long page, ByteBuffer data) throws IOException {
+        file.write(page, data);
+    }
+
+    @Override
+    public void read(long page, ByteBuffer into) throws IOException {
+        file.read(page, into);
+    }
+
+    @Override
+    public long pages() throws IOException {
+        return file.pages();
+    }
+
+    @Override
+    public boolean extend(long first, int count) throws IOException {
+        return file.extend(first, count);
+    }
+
+    @Override
+    public void release(long first, int count) throws IOException {
+        file.release(first, count);
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}
