@@ -120,6 +120,23 @@ class DamageTest {
         }
     }
 
+    /** Either superblock is enough to replay every synced overwrite. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void replaysTheJournalWithADamagedSuperblock(int superblock) throws IOException {
+        Path image = temporary.resolve("image");
+        try (TestDevice device = formatted(false)) {
+            for (long i = 1; i <= 100; i++) {
+                device.write(NumberedWrites.write(i));
+            }
+            Images.copy(directory, image);
+        }
+        Images.flip(image.resolve("blocks"), superblock * 4096L + 20);
+        try (TestDevice crashed = new TestDevice(config(image))) {
+            assertThat(NumberedWrites.verify(crashed)).isEqualTo(100);
+        }
+    }
+
     /** Flips bits in the file of payloads, behind the journal, and in all blob files. */
     private void rot(int flips) throws IOException {
         RandomSource random = RandomSource.seeded(5);

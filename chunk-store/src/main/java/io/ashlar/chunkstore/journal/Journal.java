@@ -38,6 +38,7 @@ final class Journal {
     // ---- the writing thread's
 
     private ByteBuffer record = ByteBuffer.allocateDirect(64 * PageFile.PAGE_BYTES);
+    private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
     private int head;
     private long next;
     private long forced;
@@ -70,7 +71,7 @@ final class Journal {
 
     static Superblock begin(PageFile file, long tag) throws IOException {
         return Superblock.read(file, tag)
-                .orElseThrow(() -> new WireFormatException("the journal has no begin"));
+                .orElseThrow(() -> new WireFormatException("both superblocks are damaged"));
     }
 
     /**
@@ -85,9 +86,7 @@ final class Journal {
         recovery.replay(end, index);
         // What a process left in the system's cache counts from here on.
         file.force();
-        Superblock begun = superblock.nextRun(end.sequence());
-        begun.write(file);
-        return new Journal(file, begun, end);
+        return new Journal(file, superblock.nextRun(end.sequence()).write(file), end);
     }
 
     /** The first page after the ring. */
@@ -163,9 +162,12 @@ final class Journal {
         return forced == next - 1;
     }
 
-    /** All records that were written are on stable storage. */
-    void onForced() {
+    /** Syncs the file and leaves a {@link SyncMarker}; {@link #fits} keeps a page free for it. */
+    void force() throws IOException {
+        file.force();
         forced = next - 1;
+        new SyncMarker(run, forced).encode(marker.clear(), tag);
+        file.write(Superblock.COUNT + (long) head, marker);
     }
 
     /** Where the next record comes. */
@@ -180,8 +182,6 @@ final class Journal {
 
     /** The index has on stable storage what is before the position, and so have its payloads. */
     void release(Position position) throws IOException {
-        Superblock later = superblock.from(position);
-        later.write(file);
-        superblock = later;
+        superblock = superblock.from(position).write(file);
     }
 }

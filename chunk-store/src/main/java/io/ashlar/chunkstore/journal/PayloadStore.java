@@ -452,8 +452,7 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Returns when all commits are on stable storage. */
     public void force() throws IOException {
-        file.force();
-        journal.onForced();
+        journal.force();
         forced = journal.position().sequence() - 1;
     }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * records end with the first that is not whole, or whose payloads are not what its checksums say.
  * Only payloads of records after the last force can be missing, and only those that no later record
  * gave up: a page is written anew when the record that gave it up is on stable storage, so what
- * lies in it then says nothing. A record that is damaged although a later one says that it was
- * forced is no end: the disk has lost it, and nothing is opened.
+ * lies in it then says nothing. A record that is damaged although a later one or a {@link
+ * SyncMarker} says that it was forced is no end: the disk has lost it, and nothing is opened.
  */
 final class Recovery {
     private final PageFile file;
@@ -42,7 +42,7 @@ final class Recovery {
      */
     Journal.Position end() throws IOException {
         Journal.Position at = begin();
-        long forced = superblock.former();
+        long forced = lastForced();
         for (JournalRecord next = read(at); next != null; next = read(at)) {
             forced = Math.max(forced, forcedBefore(next));
             doubtful.add(new Doubtful(at, next.written(), next.freed()));
@@ -51,7 +51,14 @@ final class Recovery {
                 doubtful.removeFirst();
             }
         }
-        refuseIfForced(at);
+        if (at.sequence() <= forced) {
+            throw new WireFormatException(
+                    "the journal is damaged in page "
+                            + (Superblock.COUNT + at.page())
+                            + ", where record "
+                            + at.sequence()
+                            + " was on stable storage");
+        }
         for (Journal.Position bad = firstBad(); bad != null; bad = firstBad()) {
             at = bad;
             long given = bad.sequence();
@@ -119,25 +126,27 @@ final class Recovery {
         return header.sequence() <= superblock.former() || header.run() == superblock.run();
     }
 
-    /** Looks at the rest of the ring for a record which says that the missing one was forced. */
-    private void refuseIfForced(Journal.Position missing) throws IOException {
-        boolean wasForced = missing.sequence() <= superblock.former();
-        for (int i = 0; i < superblock.ringPages() && !wasForced; i++) {
-            JournalRecord.Header later = header((missing.page() + i) % superblock.ringPages());
-            wasForced =
-                    later != null
-                            && later.sequence() > missing.sequence()
-                            && isOfItsRun(later)
-                            && later.forced() >= missing.sequence();
+    /** The last record that the superblock, or any page of the ring, says was synced. */
+    private long lastForced() throws IOException {
+        long forced = superblock.former();
+        for (int ringPage = 0; ringPage < superblock.ringPages(); ringPage++) {
+            JournalRecord.Header header = header(ringPage);
+            SyncMarker marker =
+                    header == null
+                            ? SyncMarker.decode(page, superblock.tag())
+                            : new SyncMarker(header.run(), header.forced());
+            if (marker != null && marker.run() > superblock.run()) {
+                throw new WireFormatException(
+                        "the newer superblock is damaged: the journal has records of run "
+                                + marker.run()
+                                + ", and the intact superblock is of run "
+                                + superblock.run());
+            }
+            if (marker != null && marker.run() == superblock.run()) {
+                forced = Math.max(forced, marker.forced());
+            }
         }
-        if (wasForced) {
-            throw new WireFormatException(
-                    "the journal is damaged in page "
-                            + (Superblock.COUNT + missing.page())
-                            + ", where record "
-                            + missing.sequence()
-                            + " was on stable storage");
-        }
+        return forced;
     }
 
     /** Where the first record begins of whose payloads any is missing that still counts. */

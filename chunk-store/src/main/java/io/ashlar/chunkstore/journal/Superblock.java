@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Where the journal begins. There are two, in the file's first pages, and they are written in turn:
- * whatever tears the newer one, the older one still holds.
+ * Where the journal begins. There are two copies, in the file's first pages. An update writes and
+ * syncs one after the other, so a torn write leaves one intact, and either copy is enough to find
+ * every record.
  *
  * <pre>
  *  0 magic        4   "ASHB"
@@ -66,8 +67,20 @@ record Superblock(
                         page.getLong(48)));
     }
 
-    /** Puts it in the place of the older one, on stable storage. */
-    void write(PageFile file) throws IOException {
+    /**
+     * Writes and syncs both copies, the older one first.
+     *
+     * @return the second copy, from which the next update is derived
+     */
+    Superblock write(PageFile file) throws IOException {
+        writeCopy(file);
+        Superblock second =
+                new Superblock(tag, generation + 1, ringPages, page, sequence, run, former);
+        second.writeCopy(file);
+        return second;
+    }
+
+    private void writeCopy(PageFile file) throws IOException {
         ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
         page.putInt(MAGIC)
                 .putInt(VERSION)

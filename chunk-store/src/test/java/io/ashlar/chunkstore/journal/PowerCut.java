@@ -47,6 +47,8 @@ public final class PowerCut {
                 at = header.kind() == JournalRecord.WRAP ? 0 : at + header.pages();
                 at = at == superblock.ringPages() ? 0 : at;
             }
+            // The cut comes before the last fsync returns, so there is no sync marker yet.
+            file.write(Superblock.COUNT + (long) at, ByteBuffer.allocate(PageFile.PAGE_BYTES));
             int taken = 0;
             int ofHundred = 1 + random.nextInt(100);
             for (long each : unforced) {
