@@ -21,7 +21,7 @@ public final class DiskFile implements PageFile {
 
     private final Path path;
     private final FileChannel channel;
-    private final Fallocate room;
+    private final FileSpace room;
 
     /** Passes the cache by; null where the file system cannot do that. */
     private volatile @Nullable FileChannel direct;
@@ -30,7 +30,7 @@ public final class DiskFile implements PageFile {
         this.path = path;
         channel = FileChannel.open(path, options);
         try {
-            room = new Fallocate(path);
+            room = new FileSpace(path);
             direct = openDirect(path, StandardOpenOption.WRITE);
         } catch (IOException | RuntimeException | Error e) {
             channel.close();
@@ -148,6 +148,7 @@ public final class DiskFile implements PageFile {
         long at = first * PAGE_BYTES;
         long bytes = (long) count * PAGE_BYTES;
         if (!room.take(at, bytes)) {
+            room.give(at, bytes); // ext4 keeps the part that it could allocate
             return false;
         }
         if (channel.size() < at + bytes) { // a file system that takes no room before
@@ -157,8 +158,13 @@ public final class DiskFile implements PageFile {
     }
 
     @Override
-    public void release(long first, int count) throws IOException {
-        room.give(first * PAGE_BYTES, (long) count * PAGE_BYTES);
+    public boolean release(long first, int count) throws IOException {
+        return room.give(first * PAGE_BYTES, (long) count * PAGE_BYTES);
+    }
+
+    @Override
+    public long nextHole(long page) throws IOException {
+        return room.nextHole(page * PAGE_BYTES) / PAGE_BYTES;
     }
 
     @Override

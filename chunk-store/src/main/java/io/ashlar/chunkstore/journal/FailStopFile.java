@@ -62,8 +62,13 @@ final class FailStopFile implements PageFile {
     }
 
     @Override
-    public void release(long first, int count) throws IOException {
-        file.release(first, count);
+    public boolean release(long first, int count) throws IOException {
+        return file.release(first, count);
+    }
+
+    @Override
+    public long nextHole(long page) throws IOException {
+        return file.nextHole(page);
     }
 
     @Override

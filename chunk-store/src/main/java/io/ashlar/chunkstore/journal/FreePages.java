@@ -3,6 +3,7 @@ package io.ashlar.chunkstore.journal;
 import io.ashlar.common.Check;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,9 @@ final class FreePages {
     /** Of a region, a bit for each page. */
     static final int WORDS = REGION_PAGES / Long.SIZE;
 
+    /** The most regions in one hole punch at the start, so that its pages fit an int. */
+    private static final int PUNCHED_REGIONS_MAX = 1 << 16;
+
     /** Makes the file longer. */
     interface Growth {
         /** Takes room for a region behind the others, if there is any; false if not. */
@@ -28,12 +32,10 @@ final class FreePages {
         /** One bit for each page that is taken, or null if all are or none is. */
         long @Nullable [] taken;
 
-        int free = REGION_PAGES;
+        /** Pages that can be allocated. A hole has none. */
+        int free;
 
-        /** Nothing is in it, and it is none of ours until {@link #onReleased}. */
-        boolean isAway;
-
-        /** Nothing is in it, and the disk has its room back: it has to be taken anew. */
+        /** It is empty and takes no disk space, or is about to be punched. */
         boolean isHole;
     }
 
@@ -41,6 +43,11 @@ final class FreePages {
     private final Growth growth;
     private Region[] regions = new Region[16];
     private int regionCount;
+    private final RegionsByFreePages byFreePages = new RegionsByFreePages();
+
+    /** Holes that have been punched, so that their regions can be allocated again. */
+    private final BitSet punched = new BitSet();
+
     private int holes;
     private int grown;
     private long free;
@@ -61,7 +68,17 @@ final class FreePages {
             regions = Arrays.copyOf(regions, 2 * regionCount);
         }
         regions[regionCount++] = new Region();
-        free += REGION_PAGES;
+        setFree(regionCount - 1, REGION_PAGES);
+    }
+
+    private void setFree(int number, int pages) {
+        Region region = regions[number];
+        byFreePages.update(number, region.free, pages);
+        free += pages - region.free;
+        region.free = pages;
+        if (pages == 0 || pages == REGION_PAGES) {
+            region.taken = null;
+        }
     }
 
     /** Pages of all regions that take room on the disk. */
@@ -85,19 +102,14 @@ final class FreePages {
     }
 
     private boolean grow() throws IOException {
-        int region = 0;
-        while (region < regionCount && (!regions[region].isHole || regions[region].isAway)) {
-            region++;
-        }
+        int region = punched.isEmpty() ? regionCount : punched.nextSetBit(0);
         if (!growth.extend(firstPageOf(region))) {
             return false;
         }
         if (region == regionCount) {
             add();
         } else {
-            regions[region].isHole = false;
-            holes--;
-            free += REGION_PAGES;
+            fillHole(region);
         }
         grown = region;
         return true;
@@ -108,33 +120,54 @@ final class FreePages {
     }
 
     /**
-     * All pages that are taken are marked. What is empty may be a hole since a former run; one such
-     * region is taken again at once, so that there is always something to begin with.
-     *
-     * @param certain takes room without asking whether there is some to spare
+     * For the start, once all pages in use are marked: finds out which empty regions still take
+     * disk space. Those that the file system reports as fully written stay available. The others
+     * may be holes, half punched, or allocated and unwritten, so they are punched to be sure. If no
+     * empty region is left, one is allocated again, so that a full disk can still take a commit.
      */
-    void onMarked(Growth certain) throws IOException {
-        boolean isOneKept = false;
+    void classifyEmptyRegions(PageFile file) throws IOException {
+        long nextHole = -1;
         for (int i = 0; i < regionCount; i++) {
             if (regions[i].free == REGION_PAGES) {
-                if (!isOneKept && certain.extend(firstPageOf(i))) {
-                    isOneKept = true;
-                } else {
+                if (nextHole < firstPageOf(i)) {
+                    nextHole = file.nextHole(firstPageOf(i));
+                }
+                if (nextHole < firstPageOf(i + 1)) {
                     makeHole(i);
+                    punched.set(i);
                 }
             }
+        }
+        int spare = punched.nextSetBit(0);
+        if (spare >= 0
+                && byFreePages.lastEmptyExcept(RegionsByFreePages.NONE) == RegionsByFreePages.NONE
+                && file.extend(firstPageOf(spare), REGION_PAGES)) {
+            fillHole(spare);
+        }
+        for (int from = punched.nextSetBit(0); from >= 0; ) {
+            int end = Math.min(punched.nextClearBit(from), from + PUNCHED_REGIONS_MAX);
+            // If this finds no space, the capacity is a little too low until the region is reused.
+            file.release(firstPageOf(from), (end - from) * REGION_PAGES);
+            from = punched.nextSetBit(end);
         }
     }
 
     private void makeHole(int region) {
         regions[region].isHole = true;
         holes++;
-        free -= REGION_PAGES;
+        setFree(region, 0);
+    }
+
+    private void fillHole(int region) {
+        regions[region].isHole = false;
+        punched.clear(region);
+        holes--;
+        setFree(region, REGION_PAGES);
     }
 
     /** The disk has the room of a region that was given up, and the region may be taken again. */
     void onReleased(long page) {
-        regions[regionOf(page)].isAway = false;
+        punched.set(regionOf(page));
     }
 
     /**
@@ -144,14 +177,12 @@ final class FreePages {
      * @return its first page, or -1
      */
     long giveUpRegion(long keptPages) {
-        for (int i = regionCount - 1; i >= 0 && free - REGION_PAGES > keptPages; i--) {
-            if (regions[i].free == REGION_PAGES && !regions[i].isHole && i != current) {
-                makeHole(i);
-                regions[i].isAway = true;
-                return firstPageOf(i);
-            }
+        int region = byFreePages.lastEmptyExcept(current);
+        if (region == RegionsByFreePages.NONE || free - REGION_PAGES <= keptPages) {
+            return -1;
         }
-        return -1;
+        makeHole(region);
+        return firstPageOf(region);
     }
 
     /** Takes a page; there is one. Where it can be, it is the one after the last that was taken. */
@@ -161,7 +192,7 @@ final class FreePages {
             int page = cursor < REGION_PAGES ? nextFree(regions[current], cursor) : REGION_PAGES;
             if (page < REGION_PAGES) {
                 cursor = page + 1;
-                mark(regions[current], page);
+                mark(current, page);
                 return firstPage + (long) current * REGION_PAGES + page;
             }
             chooseRegion();
@@ -169,21 +200,9 @@ final class FreePages {
     }
 
     private void chooseRegion() throws IOException {
-        int best = 0;
-        for (int i = 1; i < regionCount; i++) {
-            if (roomOf(i) > roomOf(best)) {
-                best = i;
-            }
-        }
-        if ((regions[best].isHole || regions[best].free < REGION_PAGES / 2) && grow()) {
-            best = grown;
-        }
-        current = best;
+        int emptiest = byFreePages.emptiest();
+        current = regions[emptiest].free < REGION_PAGES / 2 && grow() ? grown : emptiest;
         cursor = 0;
-    }
-
-    private int roomOf(int region) {
-        return regions[region].isHole ? -1 : regions[region].free;
     }
 
     private static int nextFree(Region region, int from) {
@@ -205,19 +224,13 @@ final class FreePages {
         return (word << 6) + Long.numberOfTrailingZeros(open);
     }
 
-    private void mark(Region region, int page) {
-        long[] taken = region.taken;
-        if (taken == null) {
-            taken = new long[WORDS];
-            region.taken = taken;
-        }
+    private void mark(int number, int page) {
+        Region region = regions[number];
+        long[] taken = takenIn(region);
         long bit = 1L << page;
         Check.invariant((taken[page >> 6] & bit) == 0, "page %s is taken twice", page);
         taken[page >> 6] |= bit;
-        free--;
-        if (--region.free == 0) {
-            region.taken = null;
-        }
+        setFree(number, region.free - 1);
     }
 
     /**
@@ -235,7 +248,7 @@ final class FreePages {
         if (region.free == 0 || (taken != null && (taken[at >> 6] & 1L << at) != 0)) {
             return false;
         }
-        mark(region, at);
+        mark(regionOf(page), at);
         return true;
     }
 
@@ -250,7 +263,7 @@ final class FreePages {
             int at = (i - first) * WORDS;
             if (taken != null) {
                 System.arraycopy(taken, 0, into, at, WORDS);
-            } else if (regions[i].free == 0) {
+            } else if (regions[i].free == 0 && !regions[i].isHole) {
                 Arrays.fill(into, at, at + WORDS, -1);
             }
         }
@@ -265,9 +278,8 @@ final class FreePages {
             for (long word : taken) {
                 count += Long.bitCount(word);
             }
-            regions[i].free = REGION_PAGES - count;
-            regions[i].taken = count == 0 || count == REGION_PAGES ? null : taken;
-            free -= count;
+            regions[i].taken = taken;
+            setFree(i, REGION_PAGES - count);
         }
     }
 
@@ -279,23 +291,38 @@ final class FreePages {
 
     /** Gives a page back. */
     void give(long page) {
-        Region region = regions[regionOf(page)];
+        int region = regionOf(page);
         int at = (int) ((page - firstPage) % REGION_PAGES);
-        if (region.free == 0) {
-            long[] all = new long[WORDS];
-            Arrays.fill(all, -1);
-            region.taken = all;
-        }
-        long[] taken = region.taken;
+        long[] taken = takenIn(regions[region]);
         long bit = 1L << at;
-        Check.invariant(
-                taken != null && (taken[at >> 6] & bit) != 0, "page %s is given back twice", page);
-        if (taken != null) {
-            taken[at >> 6] &= ~bit;
+        Check.invariant((taken[at >> 6] & bit) != 0, "page %s is given back twice", page);
+        taken[at >> 6] &= ~bit;
+        setFree(region, regions[region].free + 1);
+    }
+
+    /** Gives back many pages of one region. */
+    void give(PageSet.Part pages) {
+        int region = regionOf(firstPageOf(pages.region));
+        long[] taken = takenIn(regions[region]);
+        long notTaken = 0;
+        int count = 0;
+        for (int word = 0; word < WORDS; word++) {
+            notTaken |= pages.bits[word] & ~taken[word];
+            taken[word] &= ~pages.bits[word];
+            count += Long.bitCount(pages.bits[word]);
         }
-        free++;
-        if (++region.free == REGION_PAGES) {
-            region.taken = null;
+        Check.invariant(notTaken == 0, "a page of region %s is given back twice", region);
+        setFree(region, regions[region].free + count);
+    }
+
+    /** The region's bitmap, which is created if the region is uniform. */
+    private static long[] takenIn(Region region) {
+        long[] taken = region.taken;
+        if (taken == null) {
+            taken = new long[WORDS];
+            Arrays.fill(taken, region.free == 0 && !region.isHole ? -1 : 0);
+            region.taken = taken;
         }
+        return taken;
     }
 }

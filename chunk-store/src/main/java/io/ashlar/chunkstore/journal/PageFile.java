@@ -30,8 +30,18 @@ public interface PageFile extends AutoCloseable {
      */
     boolean extend(long first, int count) throws IOException;
 
-    /** Gives the disk back what these pages take; they read as zeros, or as before. */
-    void release(long first, int count) throws IOException;
+    /**
+     * Gives the disk back what these pages take; they read as zeros, or as before.
+     *
+     * @return false if the file system is too full to record the hole; try again later
+     */
+    boolean release(long first, int count) throws IOException;
+
+    /**
+     * The first page from this one on that may have no disk space: a hole, or a page that was
+     * allocated and never written.
+     */
+    long nextHole(long page) throws IOException;
 
     @Override
     void close() throws IOException;

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>When its room is full, what the records say goes to the base, in place, and a new generation
- * begins. Changes are taken in order, and the last one of a page counts; so it does no harm if a
- * base has some of them already. One thread at a time.
+ * begins. Changes that are too many for a record go to the base in the same step. Changes are taken
+ * in order, and the last one of a page counts; so it does no harm if a base has some of them
+ * already. One thread at a time.
  */
 final class PageMap {
     private static final int MAGIC = 0x4153484D;
@@ -45,6 +46,9 @@ final class PageMap {
 
     /** Of the records of a generation. */
     static final int LOG_PAGES = 8192;
+
+    /** No record's changes take more than this part of a generation's pages. */
+    private static final int RECORD_PART = 2;
 
     private static final int REGIONS_PER_PAGE = 7;
     private static final int REGION_BYTES = FreePages.REGION_PAGES / Byte.SIZE;
@@ -173,12 +177,17 @@ final class PageMap {
         reached = header.sequence;
     }
 
-    /** The record that comes next, if there is one. */
+    /**
+     * The record that comes next, if there is one. A map that was rebuilt after damage reuses
+     * generation numbers, so a matching record may be left over from before.
+     */
     private @Nullable Record next() throws IOException {
         Record found = next < logPages ? read(logAt(generation) + next, logPages - next) : null;
         return found != null
                         && found.header.generation == generation
                         && found.header.number == number
+                        && found.header.sequence >= reached
+                        && found.header.basePages == basePages
                 ? found
                 : null;
     }
@@ -228,35 +237,57 @@ final class PageMap {
     }
 
     /**
-     * Tells which pages are taken, some regions at a time; false if the map is damaged.
+     * Tells which pages are taken, some regions at a time. False if the map is damaged, or has
+     * pages in use beyond the end of the store.
      *
      * @param regions that the store has
      * @param later changes that came after the last record
      */
-    boolean load(int regions, int[] later, Regions into) throws IOException {
-        for (int from = 0; from * REGIONS_PER_PAGE < regions; from += WINDOW_PAGES) {
-            long[] taken = window(from, WINDOW_PAGES);
-            if (taken == null) {
+    boolean load(int regions, PageChanges later, Regions into) throws IOException {
+        Ints runs = loggedChanges();
+        runs.addAll(later.runs());
+        int pages = basePagesWith(runs);
+        for (int from = 0; from < pages; from += WINDOW_PAGES) {
+            long[] taken = window(from, Math.min(WINDOW_PAGES, pages - from), runs);
+            if (taken == null || hasAnyFrom(taken, regions - from * REGIONS_PER_PAGE)) {
                 isBroken = true;
                 return false;
-            }
-            for (int i = 0; i < later.length; i += 2) {
-                change(taken, from, later[i], later[i + 1]);
             }
             into.use(from * REGIONS_PER_PAGE, taken);
         }
         return true;
     }
 
-    /** What base and records say of as many pages of the base; null if one is damaged. */
-    private long @Nullable [] window(int from, int count) throws IOException {
+    private static boolean hasAnyFrom(long[] taken, int region) {
+        for (int word = Math.max(0, region) * FreePages.WORDS; word < taken.length; word++) {
+            if (taken[word] != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** How many pages the base needs to hold these changes too. */
+    private int basePagesWith(Ints runs) {
+        long end = (long) basePages * PAGES_PER_PAGE;
+        for (int i = 0; i < runs.size(); i += 2) {
+            long first = Integer.toUnsignedLong(runs.get(i)) - firstPage;
+            end = Math.max(end, first + Math.abs((long) runs.get(i + 1)));
+        }
+        return (int) Math.ceilDiv(end, PAGES_PER_PAGE);
+    }
+
+    /** So many pages of the base with the changes applied; null if one is damaged. */
+    private long @Nullable [] window(int from, int count, Ints runs) throws IOException {
         long[] taken = new long[count * WORDS_PER_PAGE];
         for (int i = 0; i < count && from + i < basePages; i++) {
             if (!readBase(from + i, taken, i * WORDS_PER_PAGE)) {
                 return null;
             }
         }
-        forEachChange((first, length) -> change(taken, from, first, length));
+        for (int i = 0; i < runs.size(); i += 2) {
+            change(taken, from, runs.get(i), runs.get(i + 1));
+        }
         return taken;
     }
 
@@ -280,24 +311,20 @@ final class PageMap {
         }
     }
 
-    private interface Change {
-        void accept(int first, int count);
-    }
-
     /** All changes of this generation, in order. */
-    private void forEachChange(Change change) throws IOException {
-        int end = next;
-        long from = logAt(generation);
-        for (int at = 0; at < end; ) {
-            Record record = read(from + at, end - at);
+    private Ints loggedChanges() throws IOException {
+        Ints runs = new Ints();
+        for (int at = 0; at < next; ) {
+            Record record = read(logAt(generation) + at, next - at);
             if (record == null) {
                 throw new IOException("a record of the pages could be read only once");
             }
-            for (int i = 0; i < record.changes.length; i += 2) {
-                change.accept(record.changes[i], record.changes[i + 1]);
+            for (int number : record.changes) {
+                runs.add(number);
             }
             at += record.header.pages();
         }
+        return runs;
     }
 
     // ---- changing
@@ -308,18 +335,20 @@ final class PageMap {
      *
      * @param from the journal's record with which these changes begin
      */
-    void append(long from, long to, int[] changes, boolean isSwept, byte[] note)
+    void append(long from, long to, PageChanges changes, boolean isSwept, byte[] note)
             throws IOException {
         if (isBroken || from != reached) {
             isBroken = true;
             return;
         }
         isBroken = true; // until it is complete
-        int pages = pagesOf(changes.length, note.length);
-        if (pages > logPages || (next + pages > logPages && !merge())) {
-            return;
+        int[] list = changes.toList(logPages / RECORD_PART * PageFile.PAGE_BYTES / Integer.BYTES);
+        if (list != null && next + pagesOf(list.length, note.length) <= logPages) {
+            write(to, isSwept, list, note);
+        } else {
+            merge(changes);
+            write(to, isSwept, new int[0], note);
         }
-        write(to, isSwept, changes, note);
         isBroken = false;
     }
 
@@ -327,6 +356,9 @@ final class PageMap {
         Header header =
                 new Header(
                         generation, number, to, basePages, isSwept, changes.length, note.length, 0);
+        if (next + header.pages() > logPages) {
+            throw new IOException("a note of " + note.length + " bytes does not fit the page map");
+        }
         ByteBuffer record = ByteBuffer.allocate(header.pages() * PageFile.PAGE_BYTES);
         record.putInt(MAGIC)
                 .putInt(VERSION)
@@ -352,28 +384,32 @@ final class PageMap {
     }
 
     /**
-     * Has the base say what the records do, and begins the next generation; false if it is damaged.
+     * Applies the records and these further changes to the base, and begins the next generation.
+     * After a crash in between, the old records and the journal still cover every change but those
+     * of a dropped group, and a start that finds a drop there reads the index.
      */
-    private boolean merge() throws IOException {
-        long[] end = {(long) basePages * PAGES_PER_PAGE};
-        forEachChange((first, count) -> {
-            long last = Integer.toUnsignedLong(first) - firstPage + Math.abs((long) count);
-            end[0] = Math.max(end[0], last);
-        });
-        int pages = (int) ((end[0] + PAGES_PER_PAGE - 1) / PAGES_PER_PAGE);
+    private void merge(PageChanges further) throws IOException {
+        Ints runs = loggedChanges();
+        runs.addAll(further.runs());
+        int pages = basePagesWith(runs);
         for (int from = 0; from < pages; from += WINDOW_PAGES) {
-            long[] taken = window(from, Math.min(WINDOW_PAGES, pages - from));
+            long[] taken = window(from, Math.min(WINDOW_PAGES, pages - from), runs);
             if (taken == null) {
-                return false;
+                throw new IOException("the page map is damaged");
             }
+            further.dropped().clearIn(taken, from * REGIONS_PER_PAGE);
             writeBase(from, taken);
         }
+        beginGeneration(pages);
+    }
+
+    /** Syncs the base, which has so many pages now. */
+    private void beginGeneration(int pages) throws IOException {
         file.force();
         basePages = pages;
         generation++;
         number = 0;
         next = 0;
-        return true;
     }
 
     private void writeBase(int from, long[] taken) throws IOException {
@@ -406,11 +442,7 @@ final class PageMap {
             taken.use(from * REGIONS_PER_PAGE, words);
             writeBase(from, words);
         }
-        file.force();
-        basePages = pages;
-        generation++;
-        number = 0;
-        next = 0;
+        beginGeneration(pages);
         write(sequence, true, new int[0], note);
         isBroken = false;
     }

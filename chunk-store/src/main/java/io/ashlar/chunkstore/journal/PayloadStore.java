@@ -4,10 +4,6 @@ import io.ashlar.common.Check;
 import io.ashlar.common.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,6 +51,9 @@ public final class PayloadStore implements AutoCloseable {
     /** 4 MiB: a disk that is told of more at once has others wait (ADR 2). */
     private static final int RELEASED_PAGES = 1024;
 
+    /** A commit takes over the dropped pages of at most so many regions, to bound its latency. */
+    private static final int DROPPED_REGIONS_MAX = 256;
+
     /** Answers whether the disk has room for so many bytes more of this file. Any thread. */
     public interface Room {
         boolean isFor(long bytes);
@@ -70,12 +69,16 @@ public final class PayloadStore implements AutoCloseable {
     public static final class Mark {
         private final Journal.Position position;
         private final long from;
-        private final int[] changes;
+        private final PageChanges changes;
         private final boolean isSwept;
         private final byte[] note;
 
         private Mark(
-                Journal.Position position, long from, int[] changes, boolean isSwept, byte[] note) {
+                Journal.Position position,
+                long from,
+                PageChanges changes,
+                boolean isSwept,
+                byte[] note) {
             this.position = position;
             this.from = from;
             this.changes = changes;
@@ -83,8 +86,6 @@ public final class PayloadStore implements AutoCloseable {
             this.note = note;
         }
     }
-
-    private record Freed(long sequence, int[] pages) {}
 
     private final PageFile file;
     private final PageFile mapFile;
@@ -96,7 +97,7 @@ public final class PayloadStore implements AutoCloseable {
     private byte @Nullable [] note;
 
     /** Pages that were written and given up since the last mark, as the map takes them. */
-    private final Ints changes = new Ints();
+    private PageChanges changes;
 
     /** The journal's record with which these begin. */
     private long changesFrom;
@@ -118,22 +119,10 @@ public final class PayloadStore implements AutoCloseable {
     private final Ints freed = new Ints();
     private int lastPiece;
 
-    /** What commits gave up that are not on stable storage yet. */
-    private final ArrayDeque<Freed> unforced = new ArrayDeque<>();
+    private final PendingFrees pending;
 
     /** The last commit that is on stable storage. */
     private long forced;
-
-    /** Pages that nobody finds any more. */
-    private List<int[]> unnamed = new ArrayList<>();
-
-    /** Those of them whose readers are leaving, and the room that these are in. */
-    private @Nullable List<int[]> leaving;
-
-    private int leavingFrom;
-
-    /** Runs of pages from other threads, of which the same is true as of {@link #unnamed}. */
-    private final Queue<int[]> given = new ConcurrentLinkedQueue<>();
 
     private final AtomicLong releaseAbove = new AtomicLong(NO_RELEASE);
 
@@ -156,6 +145,8 @@ public final class PayloadStore implements AutoCloseable {
         this.map = map;
         this.journal = journal;
         this.free = allFree(room);
+        this.pending = new PendingFrees(journal.firstPageAfter(), readers);
+        this.changes = new PageChanges(journal.firstPageAfter());
         this.changesFrom = journal.position().sequence();
         this.pages = free.pages();
     }
@@ -212,12 +203,16 @@ public final class PayloadStore implements AutoCloseable {
         PageFile file = new FailStopFile(blocks);
         Superblock begin = Journal.begin(file, tag);
         long firstPage = Superblock.COUNT + (long) begin.ringPages();
+        if (file.pages() < firstPage + FreePages.REGION_PAGES) {
+            throw new WireFormatException(
+                    "the payload file is truncated: it has only " + file.pages() + " pages");
+        }
         PageMap map = PageMap.open(mapFile, tag, firstPage, mapLogPages);
         PageMap.Known known = map.known().orElse(null);
         boolean[] isKnown = {
             known != null && known.isSwept() && begin.sequence() <= known.sequence()
         };
-        Ints later = new Ints();
+        PageChanges later = new PageChanges(firstPage);
         Journal journal =
                 Journal.open(
                         file,
@@ -227,7 +222,7 @@ public final class PayloadStore implements AutoCloseable {
                                 index.apply(record.batch());
                             }
                             if (known != null && record.sequence() >= known.sequence()) {
-                                addChanges(later, record.written(), record.freed());
+                                later.addCommit(record.written(), record.freed());
                                 isKnown[0] &= record.kind() != JournalRecord.DROP;
                             }
                         });
@@ -239,34 +234,16 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /** Takes what the map says, and what the journal adds to it. */
-    private void take(PageMap.Known known, Ints later, Room room) throws IOException {
+    private void take(PageMap.Known known, PageChanges later, Room room) throws IOException {
         long all = free.free();
-        if (map.load(free.regions(), later.toArray(), free::take)) {
+        if (map.load(free.regions(), later, free::take)) {
             named.set(all - free.free());
             note = known.note();
             changesFrom = known.sequence();
-            changes.addAll(later);
+            changes = later;
         } else {
+            LOG.warn("the page map is damaged or does not match the payload file");
             free = allFree(room);
-        }
-    }
-
-    /**
-     * @param written first page, count, checksums; again and again
-     * @param freed first page, count; again and again
-     */
-    private static void addChanges(Ints changes, int[] written, int[] freed) {
-        for (int i = 0; i < written.length; i += 2 + written[i + 1]) {
-            changes.add(written[i]);
-            changes.add(written[i + 1]);
-        }
-        addFreed(changes, freed);
-    }
-
-    private static void addFreed(Ints changes, int[] runs) {
-        for (int i = 0; i < runs.length; i += 2) {
-            changes.add(runs[i]);
-            changes.add(-runs[i + 1]);
         }
     }
 
@@ -305,7 +282,7 @@ public final class PayloadStore implements AutoCloseable {
                 LOG.warn("the next start will read the whole index: {}", e.toString());
             }
         }
-        free.onMarked(first -> file.extend(first, FreePages.REGION_PAGES));
+        free.classifyEmptyRegions(file);
         pages = free.pages();
     }
 
@@ -313,7 +290,7 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Begins a commit: pages that nobody can read any more become free. */
     public void begin() {
-        collect();
+        collect(DROPPED_REGIONS_MAX);
         for (Long region = released.poll(); region != null; region = released.poll()) {
             free.onReleased(region);
         }
@@ -328,14 +305,14 @@ public final class PayloadStore implements AutoCloseable {
     /** Makes sure that so many blocks can be written; false if there is no room for them. */
     public boolean ensure(int blocks) throws IOException {
         while (!free.ensure(blocks)) {
-            if (unforced.isEmpty() && unnamed.isEmpty() && leaving == null) {
+            if (pending.isEmpty()) {
                 return false;
             }
-            if (!unforced.isEmpty()) {
+            if (pending.isWaitingForSync()) {
                 force();
             }
             LockSupport.parkNanos(READERS_NANOS);
-            collect();
+            collect(DROPPED_REGIONS_MAX);
         }
         pages = free.pages();
         return true;
@@ -441,9 +418,9 @@ public final class PayloadStore implements AutoCloseable {
     private void commit(int kind, byte[] batch) throws IOException {
         writeStage();
         long sequence = journal.append(kind, written, freed, batch);
-        addChanges(changes, written.toArray(), freed.toArray());
+        changes.addCommit(written.toArray(), freed.toArray());
         if (freed.size() > 0) {
-            unforced.add(new Freed(sequence, freed.toArray()));
+            pending.add(sequence, freed.toArray());
         }
         written.clear();
         freed.clear();
@@ -456,32 +433,9 @@ public final class PayloadStore implements AutoCloseable {
         forced = journal.position().sequence() - 1;
     }
 
-    private void collect() {
-        // Between two commits: the index has all that was forced, so nobody finds these any more.
-        while (!unforced.isEmpty() && unforced.getFirst().sequence <= forced) {
-            unnamed.add(unforced.removeFirst().pages);
-        }
-        for (int[] pages = given.poll(); pages != null; pages = given.poll()) {
-            unnamed.add(pages);
-            addFreed(changes, pages);
-        }
-        if (leaving == null && !unnamed.isEmpty()) {
-            leaving = unnamed;
-            unnamed = new ArrayList<>();
-            leavingFrom = readers.turn();
-        }
-        if (leaving != null && readers.isEmpty(leavingFrom)) {
-            leaving.forEach(this::giveBack);
-            leaving = null;
-        }
-    }
-
-    private void giveBack(int[] runs) {
-        for (int i = 0; i < runs.length; i += 2) {
-            for (int page = 0; page < runs[i + 1]; page++) {
-                free.give(Integer.toUnsignedLong(runs[i] + page));
-            }
-        }
+    private void collect(int droppedRegionsMax) {
+        pending.collectDropped(droppedRegionsMax, changes);
+        pending.reclaim(forced, free);
     }
 
     // ---- the journal's room
@@ -500,16 +454,17 @@ public final class PayloadStore implements AutoCloseable {
      */
     public Mark mark(boolean isSwept, byte[] kept) {
         Check.invariant(isAllForced(), "the index would get what a power cut may undo");
-        collect();
+        collect(Integer.MAX_VALUE);
         Journal.Position position = journal.position();
         Mark before = unreleased;
-        int[] all = before == null ? new int[0] : before.changes;
-        long from = before == null ? changesFrom : before.from;
-        int count = all.length;
-        all = Arrays.copyOf(all, count + changes.size());
-        System.arraycopy(changes.toArray(), 0, all, count, changes.size());
-        Mark mark = new Mark(position, from, all, isSwept, kept);
-        changes.clear();
+        if (before != null) {
+            before.changes.absorb(changes);
+        }
+        Mark mark =
+                before == null
+                        ? new Mark(position, changesFrom, changes, isSwept, kept)
+                        : new Mark(position, before.from, before.changes, isSwept, kept);
+        changes = new PageChanges(journal.firstPageAfter());
         changesFrom = position.sequence();
         unreleased = mark;
         return mark;
@@ -544,7 +499,7 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Gives up pages that the index names no more since a commit that was forced. */
     public void free(int[] runs) {
-        given.add(runs);
+        pending.addDropped(runs);
         for (int i = 0; i < runs.length; i += 2) {
             named.addAndGet(-runs[i + 1]);
         }
@@ -575,11 +530,13 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Gives back the room of regions that were given up. One thread, and not the write thread. */
     public void release() throws IOException {
-        for (Long region = emptied.poll(); region != null; region = emptied.poll()) {
+        for (Long region = emptied.peek(); region != null; region = emptied.peek()) {
             for (int part = 0; part < FreePages.REGION_PAGES; part += RELEASED_PAGES) {
-                file.release(region + part, RELEASED_PAGES);
+                if (!file.release(region + part, RELEASED_PAGES)) {
+                    return; // the next call tries again
+                }
             }
-            released.add(region);
+            released.add(emptied.remove());
         }
     }
 

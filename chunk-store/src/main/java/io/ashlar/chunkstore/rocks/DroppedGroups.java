@@ -91,7 +91,10 @@ final class DroppedGroups {
         int[] runs = new int[2 * PART];
         int size = 0;
         long blocks = 0;
-        try (ReadOptions then = new ReadOptions(readOptions).setSnapshot(dropped.former);
+        try (ReadOptions then =
+                        new ReadOptions(readOptions)
+                                .setSnapshot(dropped.former)
+                                .setFillCache(false);
                 RocksIterator units = db.newIterator(family, then)) {
             for (units.seek(group); units.isValid() && !isClosed(); units.next()) {
                 byte[] key = units.key();

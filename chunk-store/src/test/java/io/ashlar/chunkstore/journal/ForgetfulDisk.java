@@ -41,6 +41,7 @@ final class ForgetfulDisk implements PageFile {
     private final Map<Long, List<byte[]>> since = new HashMap<>();
     private final Power power;
     private long pages;
+    private boolean isFull;
     private volatile @Nullable Runnable beforeFailure;
 
     ForgetfulDisk() {
@@ -97,11 +98,33 @@ final class ForgetfulDisk implements PageFile {
     }
 
     @Override
-    public void release(long first, int count) {
-        for (long page = first; page < first + count; page++) {
-            stable.remove(page);
-            since.remove(page);
+    public boolean release(long first, int count) {
+        if (!isFull) {
+            stable.keySet().removeIf(page -> page >= first && page < first + count);
+            since.keySet().removeIf(page -> page >= first && page < first + count);
         }
+        return !isFull;
+    }
+
+    @Override
+    public long nextHole(long page) {
+        long hole = page;
+        while (stable.containsKey(hole) || since.containsKey(hole)) {
+            hole++;
+        }
+        return hole;
+    }
+
+    /** While it is full, no hole can be punched. */
+    void setFull(boolean isFull) {
+        this.isFull = isFull;
+    }
+
+    /** Cuts the file off after so many pages. */
+    void truncate(long length) {
+        stable.keySet().removeIf(page -> page >= length);
+        since.keySet().removeIf(page -> page >= length);
+        pages = length;
     }
 
     /** The next force drops the dirty pages, runs the action and fails. Later ones succeed. */

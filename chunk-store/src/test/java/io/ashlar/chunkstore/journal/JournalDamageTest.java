@@ -101,4 +101,29 @@ class JournalDamageTest {
                 .isInstanceOf(WireFormatException.class)
                 .hasMessageContaining("superblock");
     }
+
+    /** The cut takes the last records together with everything that says they were synced. */
+    @Test
+    void refusesAFileThatEndsInsideTheJournal() throws IOException {
+        writeSynced(10);
+        disk.truncate(Superblock.COUNT + 1);
+
+        assertThatThrownBy(() -> open(disk))
+                .isInstanceOf(WireFormatException.class)
+                .hasMessageContaining("truncated");
+    }
+
+    /** Otherwise the missing pages would be allocated a second time when the file grows. */
+    @Test
+    void refusesAFileThatLacksPagesInUse() throws IOException {
+        ForgetfulDisk mapDisk = new ForgetfulDisk();
+        NumberedStore.create(disk, mapDisk).write(1, FreePages.REGION_PAGES + 1);
+        int missing = FIRST_PAGE + FreePages.REGION_PAGES;
+        disk.truncate(missing);
+
+        PayloadStore store =
+                PayloadStore.open(disk, mapDisk, NumberedStore.TAG, _ -> true, _ -> {});
+        assertThat(store.note()).as("the index has to be read").isEmpty();
+        assertThatThrownBy(() -> store.markTaken(missing)).isInstanceOf(WireFormatException.class);
+    }
 }

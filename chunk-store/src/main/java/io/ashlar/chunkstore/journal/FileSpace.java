@@ -13,16 +13,17 @@ import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 
 /**
- * Linux's {@code fallocate(2)}, which Java does not have: room for a part of a file is taken before
- * it is written, and given back. Where a file system has no such thing, nothing is done, and files
- * grow as they are written.
+ * Allocates, punches and finds the disk space of a file, with Linux's {@code fallocate(2)} and
+ * {@code SEEK_HOLE}, which Java does not have. On a file system without {@code fallocate} nothing
+ * is done, and files grow as they are written.
  */
 @SuppressWarnings("restricted") // calls into the C library, which is loaded anyway
-final class Fallocate implements AutoCloseable {
+final class FileSpace implements AutoCloseable {
     private static final int READ_AND_WRITE = 2;
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int KEEP_SIZE = 1;
     private static final int PUNCH_HOLE = 2;
+    private static final int SEEK_HOLE = 4;
 
     private static final int NO_SPACE = 28;
     private static final int NO_QUOTA = 122;
@@ -30,6 +31,8 @@ final class Fallocate implements AutoCloseable {
     private static final int NOT_SUPPORTED = 95;
     private static final int NO_SUCH_CALL = 38;
     private static final int INTERRUPTED = 4;
+    private static final int BEYOND_END = 6;
+    private static final int INVALID_ARGUMENT = 22;
 
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO =
@@ -50,13 +53,21 @@ final class Fallocate implements AutoCloseable {
                             ValueLayout.JAVA_INT,
                             ValueLayout.JAVA_LONG,
                             ValueLayout.JAVA_LONG));
+    private static final MethodHandle LSEEK =
+            function(
+                    "lseek",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.JAVA_INT));
     private static final MethodHandle CLOSE =
             function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
     private final Path path;
     private final int descriptor;
 
-    Fallocate(Path path) throws IOException {
+    FileSpace(Path path) throws IOException {
         this.path = path;
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
@@ -103,11 +114,30 @@ final class Fallocate implements AutoCloseable {
         };
     }
 
-    /** Gives back what a part of the file takes. */
-    void give(long at, long bytes) throws IOException {
+    /** Punches a hole; false if the file system has no space for the metadata of that. */
+    boolean give(long at, long bytes) throws IOException {
         int error = call(PUNCH_HOLE | KEEP_SIZE, at, bytes);
-        if (error != 0 && error != NOT_SUPPORTED && error != NO_SUCH_CALL) {
-            throw new IOException("no room could be given back by " + path + ": error " + error);
+        return switch (error) {
+            // Nothing is allocated beyond the largest file.
+            case 0, NOT_SUPPORTED, NO_SUCH_CALL, FILE_TOO_LARGE -> true;
+            case NO_SPACE, NO_QUOTA -> false;
+            default ->
+                    throw new IOException(
+                            "no room could be given back by " + path + ": error " + error);
+        };
+    }
+
+    /** The offset of the first hole from an offset on; that offset itself if it is not known. */
+    long nextHole(long at) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment state = arena.allocate(STATE);
+            long hole = (long) LSEEK.invokeExact(state, descriptor, at, SEEK_HOLE);
+            if (hole < 0 && errno(state) != BEYOND_END && errno(state) != INVALID_ARGUMENT) {
+                throw new IOException("cannot find holes in " + path + ": error " + errno(state));
+            }
+            return Math.max(at, hole);
+        } catch (Throwable e) {
+            throw rethrown(e);
         }
     }
 

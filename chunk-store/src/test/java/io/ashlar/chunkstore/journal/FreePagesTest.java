@@ -1,0 +1,84 @@
+package io.ashlar.chunkstore.journal;
+
+import static io.ashlar.chunkstore.journal.FreePages.REGION_PAGES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.RandomSource;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The allocator hands out each free page once, from about the emptiest region. */
+class FreePagesTest {
+    private static final int FIRST_PAGE = 66;
+    private static final int REGIONS = 300;
+
+    private final BitSet taken = new BitSet();
+    private final FreePages free = new FreePages(FIRST_PAGE, _ -> false);
+
+    private int freeIn(int region) {
+        int first = region * REGION_PAGES;
+        return REGION_PAGES - taken.get(first, first + REGION_PAGES).cardinality();
+    }
+
+    private int take() throws IOException {
+        int page = (int) free.take() - FIRST_PAGE;
+        if (taken.get(page)) {
+            throw new AssertionError("page " + page + " is handed out twice");
+        }
+        taken.set(page);
+        return page;
+    }
+
+    private void fill() throws IOException {
+        for (int region = 0; region < REGIONS; region++) {
+            free.add();
+        }
+        while (free.free() > 0) {
+            take();
+        }
+    }
+
+    private void give(int page) {
+        if (taken.get(page)) {
+            taken.clear(page);
+            free.give(FIRST_PAGE + (long) page);
+        }
+    }
+
+    @Test
+    void movesOnToTheEmptiestRegion() throws IOException {
+        RandomSource random = RandomSource.seeded(1);
+        fill();
+        int current = REGIONS - 1;
+        for (int round = 0; round < 100; round++) {
+            for (int i = 0; i < 5; i++) {
+                int first = random.nextInt((REGIONS - 1) * REGION_PAGES);
+                IntStream.range(first, first + random.nextInt(REGION_PAGES)).forEach(this::give);
+            }
+            for (long left = random.nextInt((int) free.free()); left > 0; left--) {
+                int region = take() / REGION_PAGES;
+                if (region != current) {
+                    int most = IntStream.range(0, REGIONS).map(this::freeIn).max().orElseThrow();
+                    assertThat(freeIn(region) + 1).isGreaterThan(most - 32);
+                    current = region;
+                }
+            }
+            assertThat(free.free()).isEqualTo(REGIONS * REGION_PAGES - taken.cardinality());
+        }
+    }
+
+    @Test
+    void findsTheLastFreePageOfEachRegion() throws IOException {
+        fill();
+        for (int region = 0; region < REGIONS; region++) {
+            give(region * REGION_PAGES + region);
+        }
+        for (int region = 0; region < REGIONS; region++) {
+            take();
+        }
+        assertThat(taken.cardinality()).isEqualTo(REGIONS * REGION_PAGES);
+        assertThat(free.ensure(1)).isFalse();
+    }
+}
