@@ -19,7 +19,7 @@ import java.util.UUID;
  * The node's own directory while a process uses it: locked, so that no second process can, and
  * known to belong to this node of this cluster. Three {@linkplain StateFile files} lie in it:
  * {@code identity} (cluster and node, written once), {@code incarnation} (the newest one given
- * away) and {@code devices} (which device was formatted in which directory).
+ * away) and {@code devices} (which device was last seen in which directory).
  */
 public final class NodeDirectory implements AutoCloseable {
     /** An incarnation is milliseconds since 1970 and so many random bits: some 61 bits in all. */
@@ -143,21 +143,16 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * The device that was formatted in a directory, if any was. When it is not there any more its
-     * disk is not mounted, or was replaced.
-     */
-    public Optional<DeviceId> deviceOf(Path dataDirectory) {
+    /** The devices of this node, each with the directory in which it was last seen. */
+    public Map<DeviceId, Path> devices() {
         try {
-            if (!devices.exists()) {
-                return Optional.empty();
+            Map<DeviceId, Path> known = new LinkedHashMap<>();
+            if (devices.exists()) {
+                devices.read()
+                        .forEach((id, path) ->
+                                known.put(new DeviceId(UUID.fromString(id)), Path.of(path)));
             }
-            for (Map.Entry<String, String> entry : devices.read().entrySet()) {
-                if (entry.getValue().equals(dataDirectory.toString())) {
-                    return Optional.of(new DeviceId(UUID.fromString(entry.getKey())));
-                }
-            }
-            return Optional.empty();
+            return known;
         } catch (IllegalArgumentException e) {
             throw devices.damaged("a device's identity is no UUID");
         } catch (IOException e) {
@@ -165,16 +160,22 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /** Notes which device lies in a directory; on stable storage when this returns. */
-    public void noteDevice(Path dataDirectory, DeviceId device) {
+    /**
+     * Notes where these devices are now, and forgets others that were in the same directories. One
+     * atomic step, on stable storage when this returns.
+     */
+    public synchronized void noteDevices(Map<DeviceId, Path> present) {
+        Map<DeviceId, Path> known = devices();
+        Map<DeviceId, Path> updated = new LinkedHashMap<>(known);
+        updated.values().removeIf(present::containsValue);
+        updated.putAll(present);
+        if (updated.equals(known)) {
+            return;
+        }
+        Map<String, String> fields = new LinkedHashMap<>();
+        updated.forEach((id, path) -> fields.put(id.toString(), path.toString()));
         try {
-            Map<String, String> known = devices.exists() ? devices.read() : new LinkedHashMap<>();
-            Map<String, String> updated = new LinkedHashMap<>(known);
-            updated.values().removeIf(dataDirectory.toString()::equals);
-            updated.put(device.toString(), dataDirectory.toString());
-            if (!updated.equals(known)) {
-                devices.write(updated);
-            }
+            devices.write(fields);
         } catch (IOException e) {
             throw diskProblem(directory, e);
         }
@@ -184,7 +185,7 @@ public final class NodeDirectory implements AutoCloseable {
      * Notes that a device has failed, on stable storage: it is not used again, also not by a later
      * process. What the kernel has in memory of its files may look well and not be on the disk.
      */
-    public void noteFailure(DeviceId device, String reason) {
+    public synchronized void noteFailure(DeviceId device, String reason) {
         try {
             Map<String, String> known = failures.exists() ? failures.read() : Map.of();
             if (known.containsKey(device.toString())) {

@@ -12,12 +12,15 @@ import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.LocalDevice;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.node.startup.DeviceLayout.Action;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -33,13 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class DeviceSet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceSet.class);
-
-    /**
-     * A file of this name, with the id of a device, in a directory that is empty else: the operator
-     * says that the device is gone for good. A node cannot tell that from a disk that is not
-     * mounted.
-     */
-    private static final String REPLACES = "replaces-";
 
     private static final class Slot {
         final Path path;
@@ -74,9 +70,7 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
-     * Opens all that work. A directory that is empty is formatted, unless a device was there
-     * before: then its disk is not mounted, and what would be written would go to the wrong place;
-     * or it was replaced, which only the operator knows.
+     * Opens all that work, and formats those that are new, as {@link DeviceLayout} decides.
      *
      * @throws OperatorException if one cannot be opened for another reason than that it is broken
      */
@@ -88,9 +82,7 @@ final class DeviceSet implements AutoCloseable {
         DeviceSet devices = new DeviceSet(configuration, directory, clock, random);
         boolean complete = false;
         try {
-            for (Path path : configuration.dataDirectories()) {
-                devices.open(path);
-            }
+            devices.openAll();
             complete = true;
             return devices;
         } catch (DeviceException e) {
@@ -102,36 +94,60 @@ final class DeviceSet implements AutoCloseable {
         }
     }
 
-    private void open(Path path) {
-        Slot slot = new Slot(path);
-        slots.add(slot);
-        slot.id = directory.deviceOf(path).orElse(null);
-        if (slot.id != null) {
-            slot.failure = directory.failureOf(slot.id).orElse(null);
+    private void openAll() {
+        Map<Path, Action> plan = DeviceLayout.plan(directory, configuration.dataDirectories());
+        plan.keySet().forEach(path -> slots.add(new Slot(path)));
+        // New directories last: opening a device may still refuse the start.
+        Map<DeviceId, Path> present = new LinkedHashMap<>();
+        for (boolean formats : new boolean[] {false, true}) {
+            for (Slot slot : slots) {
+                Action action = Objects.requireNonNull(plan.get(slot.path));
+                if (action.formats() == formats) {
+                    present.put(apply(action, slot), slot.path);
+                }
+            }
         }
-        if (slot.failure != null) {
-            LOG.error(
-                    "device {} in {} is not used, since it has failed: {}; 'ashlar device replace"
-                            + " {} {}' puts a new one in its place",
-                    slot.id,
-                    path,
-                    slot.failure,
-                    configuration.node().value(),
-                    slot.id);
-            return;
-        }
+        directory.noteDevices(present);
+    }
+
+    private DeviceId apply(Action action, Slot slot) {
+        return switch (action) {
+            case Action.Open(DeviceId id) -> open(slot, id);
+            case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
+            case Action.Format() -> open(slot, format(slot.path));
+            case Action.FormatConfirmed(Path marker, Optional<DeviceId> replaced) -> {
+                replaced.ifPresent(id -> directory.noteFailure(id, "its disk was replaced"));
+                delete(marker);
+                yield open(slot, format(slot.path));
+            }
+        };
+    }
+
+    private DeviceId open(Slot slot, DeviceId id) {
+        slot.id = id;
         try {
-            formatIfNew(path);
-            ChunkDevice device = openDevice(path);
-            slot.device = device;
-            slot.id = device.id();
-            directory.noteDevice(path, device.id());
+            slot.device = openDevice(slot.path);
         } catch (DeviceException e) {
-            if (!e.isDeviceBroken() || slot.id == null) {
-                throw e; // how it is set up is wrong, or it never was a device of this node
+            if (!e.isDeviceBroken()) {
+                throw e; // the disk works, but is set up wrongly
             }
             fail(slot, String.valueOf(e.getMessage()));
         }
+        return id;
+    }
+
+    private DeviceId leaveOut(Slot slot, DeviceId id, String reason) {
+        slot.id = id;
+        slot.failure = reason;
+        LOG.error(
+                "device {} in {} is not used, since it has failed: {}; 'ashlar device replace"
+                        + " {} {}' puts a new one in its place",
+                id,
+                slot.path,
+                reason,
+                configuration.node().value(),
+                id);
+        return id;
     }
 
     private ChunkDevice openDevice(Path path) {
@@ -156,29 +172,6 @@ final class DeviceSet implements AutoCloseable {
                 .withMemory(limits.memtableBytes(), limits.blockCacheBytes());
     }
 
-    private void formatIfNew(Path path) {
-        if (RocksChunkDevice.identify(path).isPresent()) {
-            return;
-        }
-        Optional<DeviceId> before = directory.deviceOf(path);
-        if (before.isPresent()) {
-            Path told = path.resolve(REPLACES + before.get());
-            if (!Files.exists(told)) {
-                throw OperatorException.start(
-                        path
-                                + " is empty, device "
-                                + before.get()
-                                + " was there; mount its disk; if there is a new one in its place,"
-                                + " say so, and start the node again: touch '"
-                                + told.toString().replace("'", "'\\''")
-                                + "'");
-            }
-            directory.noteFailure(before.get(), "its disk was replaced");
-            delete(told);
-        }
-        format(path);
-    }
-
     private static void delete(Path file) {
         try {
             Files.delete(file);
@@ -189,11 +182,12 @@ final class DeviceSet implements AutoCloseable {
         }
     }
 
-    private void format(Path path) {
+    private DeviceId format(Path path) {
         DeviceConfig config = config(path);
         Preflight.space(configuration, "dataDirectories", path, config.reserveBytes());
         DeviceId device = RocksChunkDevice.format(config, random);
         LOG.info("formatted {} as device {}", path, device);
+        return device;
     }
 
     private void fail(Slot slot, String reason) {
@@ -318,6 +312,8 @@ final class DeviceSet implements AutoCloseable {
     }
 
     private ChunkDevice replace(Path path, DeviceId id) {
+        checkHoldsNoSoundDevice(path, id);
+        directory.noteFailure(id, "its disk was replaced");
         RocksChunkDevice.setAside(path, id)
                 .ifPresent(aside ->
                         LOG.warn(
@@ -331,8 +327,26 @@ final class DeviceSet implements AutoCloseable {
             throw new DeviceException(String.valueOf(e.getMessage()), e);
         }
         ChunkDevice device = openDevice(path);
-        directory.noteDevice(path, device.id());
+        directory.noteDevices(Map.of(device.id(), path));
         return device;
+    }
+
+    /** Another disk of this node may have been mounted there since the start. */
+    private void checkHoldsNoSoundDevice(Path path, DeviceId replaced) {
+        DeviceId present;
+        try {
+            present = RocksChunkDevice.identify(path).orElse(replaced);
+        } catch (DeviceException _) {
+            return; // an unreadable identity is one of the reasons to replace a device
+        }
+        if (!present.equals(replaced)
+                && directory.devices().containsKey(present)
+                && directory.failureOf(present).isEmpty()) {
+            throw new DeviceException(
+                    ("%s now holds device %s, which has not failed; mount the new disk there, or"
+                                    + " restart the node if disks have changed places")
+                            .formatted(path, present));
+        }
     }
 
     @Override

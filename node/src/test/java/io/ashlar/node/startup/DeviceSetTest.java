@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broken disk takes itself out, and nothing else; nothing on it is lost by that. */
 class DeviceSetTest {
@@ -38,9 +40,15 @@ class DeviceSetTest {
 
     @BeforeEach
     void prepare() throws IOException {
+        Files.createDirectory(home.resolve("metadata"));
+        configure("one", "two");
+        directory = NodeDirectory.open(home.resolve("metadata"), Fixtures.CLUSTER, new NodeId(1));
+    }
+
+    private void configure(String... mountPoints) throws IOException {
         HostPort any = new HostPort("127.0.0.1", 1);
-        for (String name : List.of("metadata", "one", "two")) {
-            Files.createDirectory(home.resolve(name));
+        for (String name : mountPoints) {
+            Files.createDirectories(home.resolve(name));
         }
         configuration =
                 new NodeConfiguration(
@@ -52,13 +60,12 @@ class DeviceSetTest {
                         List.of(new NodeConfiguration.Voter(new NodeId(1), any)),
                         true,
                         home.resolve("metadata"),
-                        List.of(home.resolve("one"), home.resolve("two")),
+                        Stream.of(mountPoints).map(home::resolve).toList(),
                         java.util.Optional.empty(),
                         new NodeConfiguration.FirstPool(1, 1, 1, Compression.NONE),
                         new NodeConfiguration.Log(home.resolve("node.log"), "info"),
                         new NodeConfiguration.Limits(1L << 40, 16 << 20, 1 << 20, 1 << 20, 85),
                         QueuePolicy.AUTO);
-        directory = NodeDirectory.open(home.resolve("metadata"), Fixtures.CLUSTER, new NodeId(1));
     }
 
     @AfterEach
@@ -142,13 +149,10 @@ class DeviceSetTest {
     /** Protects who changes a disk while the machine is off: the command that is printed works. */
     @Test
     void aDiskThatWasReplacedIsTakenWhenTheOperatorSaysSo() throws Exception {
-        open().close();
+        DeviceId gone = startAndStop().getLast();
         Files.move(home.resolve("two"), home.resolve("broken"));
         Files.createDirectories(home.resolve("two/lost+found"));
-        DeviceId gone = directory.deviceOf(home.resolve("two")).orElseThrow();
-        String refusal = catchThrowable(this::open).getMessage();
-        String command = refusal.substring(refusal.indexOf("touch "));
-        assertThat(new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor()).isZero();
+        runThePrintedCommand();
         for (int start = 0; start < 2; start++) {
             try (DeviceSet devices = open()) {
                 assertThat(devices.working()).hasSize(2);
@@ -156,5 +160,174 @@ class DeviceSetTest {
             }
         }
         assertThat(directory.failureOf(gone)).contains("its disk was replaced");
+    }
+
+    /** Protects the root file system when disks are mounted in another order and one is missing. */
+    @Test
+    void aMissingDiskIsNoticedWhenAnotherIsMountedInItsPlace() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        remount("one", "unmounted");
+        remount("two", "one");
+        for (int start = 0; start < 2; start++) {
+            assertThatThrownBy(this::startAndStop)
+                    .isInstanceOf(OperatorException.class)
+                    .hasMessageContaining(home.resolve("two") + " is empty")
+                    .hasMessageContaining("replaces-" + ids.getFirst());
+        }
+        assertThat(home.resolve("two")).isEmptyDirectory();
+        remount("unmounted", "two");
+        assertThat(startAndStop()).isEqualTo(ids.reversed());
+    }
+
+    /** Protects the disk that moved from being written off in place of the one that is gone. */
+    @Test
+    void aMissingDiskCanBeReplacedAtAnotherMountPoint() throws Exception {
+        List<DeviceId> ids = startAndStop();
+        remount("one", "unmounted");
+        remount("two", "one");
+        runThePrintedCommand();
+        assertThat(startAndStop()).hasSize(2).startsWith(ids.getLast());
+        assertThat(directory.failureOf(ids.getFirst())).isPresent();
+        assertThat(directory.failureOf(ids.getLast())).isEmpty();
+    }
+
+    /** Protects the root file system when a mount point is renamed and its disk is not mounted. */
+    @Test
+    void aNewDirectoryIsNotFormattedWhileADiskIsMissing() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        configure("one", "three");
+        assertThatThrownBy(this::startAndStop).hasMessageContaining("replaces-" + ids.getLast());
+        assertThat(home.resolve("three")).isEmptyDirectory();
+        remount("two", "three");
+        assertThat(startAndStop()).isEqualTo(ids);
+    }
+
+    /** Protects the mount point that a disk has left, and the disk when a new one comes there. */
+    @Test
+    void theFormerMountPointOfADiskIsFormattedOnlyOnRequest() throws Exception {
+        List<DeviceId> ids = startAndStop();
+        configure("one", "two", "three");
+        remount("two", "three");
+        runThePrintedCommand();
+        assertThat(startAndStop()).hasSize(3).startsWith(ids.getFirst()).endsWith(ids.getLast());
+        assertThat(directory.failureOf(ids.getLast())).isEmpty();
+    }
+
+    /** Protects adding a disk, and running without one that was taken out of the configuration. */
+    @Test
+    void disksAreAddedAndRemovedByConfiguration() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        configure("one", "two", "three");
+        assertThat(startAndStop()).hasSize(3).containsAll(ids);
+        configure("two");
+        assertThat(startAndStop()).containsExactly(ids.getLast());
+    }
+
+    /** Protects a sound disk from the failure of the one that was at its mount point. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailureFollowsItsDisk(boolean isKnownBeforeTheSwap) throws IOException {
+        DeviceId sound = startAndStop().getLast();
+        DeviceId damaged = damageTheFirst();
+        if (isKnownBeforeTheSwap) {
+            startAndStop();
+        }
+        swap();
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).extracting(ChunkDevice::id).containsExactly(sound);
+            devices.replace(damaged);
+            assertThat(devices.working()).hasSize(2);
+        }
+        assertThat(directory.failureOf(sound)).isEmpty();
+        assertThat(home.resolve("two/aside-" + damaged)).isDirectory();
+    }
+
+    /** Protects hosts from a disk whose fsync failed: it opens, but may have lost writes. */
+    @Test
+    void aFailedDiskIsNotUsedAtAnotherMountPoint() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        directory.noteFailure(ids.getFirst(), "fsync failed");
+        swap();
+        assertThat(startAndStop()).containsExactly(ids.getLast());
+    }
+
+    /** Protects a sound, unmounted disk from being taken for one whose identity is unreadable. */
+    @Test
+    void anUnreadableIdentityFailsNoOtherDiskForGood() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        directory.noteFailure(ids.getFirst(), "fsync failed");
+        Files.writeString(home.resolve("one/ashlar-device"), "noise");
+        remount("two", "unmounted");
+        remount("one", "two");
+        assertThat(startAndStop()).isEmpty();
+        remount("unmounted", "one");
+        assertThat(startAndStop()).containsExactly(ids.getLast());
+    }
+
+    /** Protects a device from being opened twice, or beside an older copy of itself. */
+    @Test
+    void oneDeviceInTwoDirectoriesIsRefused() throws IOException {
+        DeviceId first = startAndStop().getFirst();
+        remount("two", "unmounted");
+        Files.copy(home.resolve("one/ashlar-device"), home.resolve("two/ashlar-device"));
+        assertThatThrownBy(this::startAndStop).hasMessageContaining("both hold device " + first);
+        remount("two", "copy");
+        remount("unmounted", "two");
+        assertThat(startAndStop()).hasSize(2);
+    }
+
+    /** Protects the documented procedure: a new disk in place of a failed one, then the command. */
+    @Test
+    void aFailedDiskIsReplacedAfterARestartWithTheNewOne() throws IOException {
+        DeviceId damaged = damageTheFirst();
+        startAndStop();
+        remount("one", "broken");
+        try (DeviceSet devices = open()) {
+            assertThat(home.resolve("one")).isEmptyDirectory();
+            devices.replace(damaged);
+        }
+        assertThat(startAndStop()).hasSize(2).doesNotContain(damaged);
+    }
+
+    /** Protects a sound disk that was mounted in place of a failed one while the node runs. */
+    @Test
+    void replacingLeavesASoundDeviceAlone() throws IOException {
+        DeviceId sound = startAndStop().getLast();
+        DeviceId damaged = damageTheFirst();
+        configure("one");
+        try (DeviceSet devices = open()) {
+            swap();
+            assertThatThrownBy(() -> devices.replace(damaged))
+                    .isInstanceOf(DeviceException.class)
+                    .hasMessageContaining("holds device " + sound);
+        }
+        assertThat(startAndStop()).containsExactly(sound);
+    }
+
+    /** Returns the devices that worked, in the order of their directories. */
+    private List<DeviceId> startAndStop() {
+        try (DeviceSet devices = open()) {
+            return devices.working().stream().map(ChunkDevice::id).toList();
+        }
+    }
+
+    /** Moves a disk to an empty or new mount point, and leaves a bare one behind. */
+    private void remount(String from, String to) throws IOException {
+        Files.deleteIfExists(home.resolve(to));
+        Files.move(home.resolve(from), home.resolve(to));
+        Files.createDirectory(home.resolve(from));
+    }
+
+    private void swap() throws IOException {
+        remount("one", "spare");
+        remount("two", "one");
+        remount("spare", "two");
+    }
+
+    private void runThePrintedCommand() throws Exception {
+        Throwable refusal = catchThrowable(this::startAndStop);
+        assertThat(refusal).isInstanceOf(OperatorException.class);
+        String command = refusal.getMessage().substring(refusal.getMessage().indexOf("touch "));
+        assertThat(new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor()).isZero();
     }
 }

@@ -1,0 +1,233 @@
+package io.ashlar.node.startup;
+
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.DeviceId;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.identity.NodeDirectory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides at start what to do with each data directory. A device is known by the identity on its
+ * disk, so disks may change mount points. The path at which a device was last seen only serves to
+ * tell which device a directory without a readable identity stands for.
+ *
+ * <p>Looks at all directories together and writes nothing, so a refused start changes nothing.
+ */
+final class DeviceLayout {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceLayout.class);
+
+    /**
+     * Prefix of a marker file, followed by a device's id: the operator confirms that the directory
+     * is a new disk. A node cannot tell that from the mount point of a disk that is not mounted.
+     */
+    private static final String REPLACES = "replaces-";
+
+    /** What is to be done with one directory. */
+    sealed interface Action {
+        /** It holds this device. */
+        record Open(DeviceId device) implements Action {}
+
+        /** It holds, or stands for, a device that cannot be used. */
+        record LeaveOut(DeviceId device, String reason) implements Action {}
+
+        /** It is new, and no device is missing. */
+        record Format() implements Action {}
+
+        /**
+         * The operator has confirmed that it is a new disk.
+         *
+         * @param replaced the device that is gone for good, unless it has only moved
+         */
+        record FormatConfirmed(Path marker, Optional<DeviceId> replaced) implements Action {}
+
+        default boolean formats() {
+            return this instanceof Format || this instanceof FormatConfirmed;
+        }
+    }
+
+    private final NodeDirectory directory;
+    private final List<Path> paths;
+    private final Map<DeviceId, Path> lastSeen;
+    private final Map<DeviceId, Path> found = new LinkedHashMap<>();
+    private final Map<Path, DeviceException> unreadable = new HashMap<>();
+    private final Map<Path, Action> actions = new HashMap<>();
+
+    /** Known devices that were not found, and that no directory stands for yet. */
+    private final List<DeviceId> missing = new ArrayList<>();
+
+    private DeviceLayout(NodeDirectory directory, List<Path> paths) {
+        this.directory = directory;
+        this.paths = paths;
+        this.lastSeen = directory.devices();
+    }
+
+    /**
+     * Returns an action for each path, in the order of the paths.
+     *
+     * @throws OperatorException if a disk may not be mounted, or is there twice
+     * @throws DeviceException if an identity cannot be read, and no known device is missing
+     */
+    static SequencedMap<Path, Action> plan(NodeDirectory directory, List<Path> paths) {
+        return new DeviceLayout(directory, paths).plan();
+    }
+
+    private SequencedMap<Path, Action> plan() {
+        paths.forEach(this::identify);
+        lastSeen.keySet().stream().filter(id -> !found.containsKey(id)).forEach(missing::add);
+        // A failed device that was taken out of the configuration is expected nowhere.
+        missing.removeIf(id -> hasFailed(id) && !isConfigured(id));
+        missing.sort(Comparator.comparing(this::hasFailed).thenComparing(id -> !isConfigured(id)));
+
+        // From the strongest evidence to the weakest.
+        found.forEach(this::planFound);
+        undecided().forEach(this::planConfirmed);
+        undecided().forEach(this::planByPath);
+        undecided().forEach(this::planRest);
+
+        for (DeviceId id : missing) {
+            LOG.warn("device {}, last seen in {}, is in no data directory", id, lastSeen.get(id));
+        }
+        SequencedMap<Path, Action> plan = new LinkedHashMap<>();
+        paths.forEach(path -> plan.put(path, actions.get(path)));
+        return plan;
+    }
+
+    private void identify(Path path) {
+        try {
+            RocksChunkDevice.identify(path).ifPresent(id -> noteFound(id, path));
+        } catch (DeviceException e) {
+            unreadable.put(path, e);
+        }
+    }
+
+    private void noteFound(DeviceId id, Path path) {
+        Path other = found.putIfAbsent(id, path);
+        if (other != null) {
+            throw OperatorException.start(
+                    ("%s and %s both hold device %s; one disk is mounted twice, or one is a copy:"
+                                    + " mount each disk once, and leave out the copy")
+                            .formatted(other, path, id));
+        }
+    }
+
+    private void planFound(DeviceId id, Path path) {
+        Optional<DeviceId> former = lastSeenIn(path).filter(missing::contains);
+        if (!lastSeen.containsKey(id) && former.isPresent() && hasFailed(former.get())) {
+            // A used disk in place of a failed one waits for 'device replace', as an empty one
+            // does.
+            standFor(path, former.get());
+            return;
+        }
+        actions.put(
+                path,
+                directory
+                        .failureOf(id)
+                        .<Action>map(reason -> new Action.LeaveOut(id, reason))
+                        .orElseGet(() -> new Action.Open(id)));
+    }
+
+    private void planConfirmed(Path path) {
+        if (unreadable.containsKey(path)) {
+            return;
+        }
+        for (DeviceId id : lastSeen.keySet()) {
+            if (Files.exists(marker(path, id))) {
+                Optional<DeviceId> replaced =
+                        missing.remove(id) ? Optional.of(id) : Optional.empty();
+                actions.put(path, new Action.FormatConfirmed(marker(path, id), replaced));
+                return;
+            }
+        }
+    }
+
+    private void planByPath(Path path) {
+        lastSeenIn(path).filter(missing::contains).ifPresent(id -> standFor(path, id));
+    }
+
+    private void planRest(Path path) {
+        if (!missing.isEmpty()) {
+            standFor(path, missing.getFirst());
+            return;
+        }
+        DeviceException problem = unreadable.get(path);
+        if (problem != null) {
+            throw problem;
+        }
+        Optional<DeviceId> moved = lastSeenIn(path);
+        if (moved.isPresent()) {
+            throw refusal(
+                    path,
+                    moved.get(),
+                    "was there and has moved; mount a disk there, or remove the directory from"
+                            + " dataDirectories; if it is a new disk");
+        }
+        actions.put(path, new Action.Format());
+    }
+
+    /**
+     * Takes a directory for that of a missing device. That is a guess, so it never becomes a
+     * recorded failure: the device is used again if its disk turns up.
+     */
+    private void standFor(Path path, DeviceId id) {
+        missing.remove(id);
+        Optional<String> failure = directory.failureOf(id);
+        DeviceException problem = unreadable.get(path);
+        if (failure.isPresent()) {
+            actions.put(path, new Action.LeaveOut(id, failure.get()));
+        } else if (problem == null) {
+            Path former = lastSeen.get(id);
+            throw refusal(
+                    path,
+                    id,
+                    (path.equals(former) ? "was there" : "was in " + former + " and is missing")
+                            + "; mount its disk; if there is a new one in its place");
+        } else if (problem.isDeviceBroken()) {
+            actions.put(path, new Action.LeaveOut(id, String.valueOf(problem.getMessage())));
+        } else {
+            throw problem;
+        }
+    }
+
+    private static OperatorException refusal(Path path, DeviceId id, String advice) {
+        String quoted = marker(path, id).toString().replace("'", "'\\''");
+        return OperatorException.start(
+                "%s is empty, device %s %s, say so, and start the node again: touch '%s'"
+                        .formatted(path, id, advice, quoted));
+    }
+
+    /** Those that held a device come first: they are the likelier place of a missing one. */
+    private List<Path> undecided() {
+        return paths.stream()
+                .filter(path -> !actions.containsKey(path))
+                .sorted(Comparator.comparing(path -> !lastSeen.containsValue(path)))
+                .toList();
+    }
+
+    private Optional<DeviceId> lastSeenIn(Path path) {
+        return lastSeen.keySet().stream().filter(id -> path.equals(lastSeen.get(id))).findFirst();
+    }
+
+    private boolean hasFailed(DeviceId id) {
+        return directory.failureOf(id).isPresent();
+    }
+
+    private boolean isConfigured(DeviceId id) {
+        return paths.contains(lastSeen.get(id));
+    }
+
+    private static Path marker(Path path, DeviceId id) {
+        return path.resolve(REPLACES + id);
+    }
+}
