@@ -528,6 +528,8 @@ public final class PlacementGroup {
                 }
             }
             case GroupMessage.Resign resign -> onResign(from, resign);
+            case GroupMessage.Fetch fetch when fetch.isRepairRequest() ->
+                    withPrimary(lead -> lead.mending().onRepairRequest(from, fetch));
             case GroupMessage.Fetch fetch -> follower.onFetch(from, fetch);
             case GroupMessage.PrepareAck ack -> withPrimary(lead -> lead.onPrepareAck(from, ack));
             case GroupMessage.ReconcileReply reply ->

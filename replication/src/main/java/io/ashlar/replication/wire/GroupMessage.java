@@ -530,9 +530,24 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** Asks a member for its blocks, since the primary's own are damaged. */
+    /**
+     * The sender's blocks are damaged. From a primary it asks a member for its copy. From a backup,
+     * with {@code fetchId} 0, it asks the primary to rewrite them; a primary that does not know
+     * that use sends a {@link FetchReply}, which a backup ignores.
+     */
     record Fetch(PgId pg, long epoch, long fetchId, BlockRange range) implements GroupMessage {
         static final int TYPE = 0x010D;
+
+        /** Primaries number their fetches from 1. */
+        private static final long REPAIR_ID = 0;
+
+        public static Fetch repairRequest(PgId pg, long leadEpoch, BlockRange range) {
+            return new Fetch(pg, leadEpoch, REPAIR_ID, range);
+        }
+
+        public boolean isRepairRequest() {
+            return fetchId == REPAIR_ID;
+        }
 
         @Override
         public int type() {

@@ -16,6 +16,7 @@
  * 0x010B LearnDoneAck      learner → primary        noted on stable storage
  * 0x010C CommitNote        primary → member         all up to a sequence is committed
  * 0x010D Fetch             primary → member         give me your blocks, mine are damaged
+ *                          backup → primary         with id 0: rewrite them, mine are damaged
  * 0x010E FetchReply        member → primary         those
  * 0x010F LearnWait         primary → learner        I have not forgotten you; are you there
  * 0x0110 Borrow            member → primary         may I answer reads for a while

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How a primary comes by blocks that are damaged on its own device: from another member, once all
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  * group's shard.
  */
 public final class Mending {
+    private static final Logger LOG = LoggerFactory.getLogger(Mending.class);
+
+    /** Repairs for backups at a time; a request beyond that comes again with the next read. */
+    private static final int REQUESTED_REPAIRS_MAX = 8;
+
     private record CommitWait(BlockRange range, Runnable go) {}
 
     private static final class FetchWait {
@@ -59,6 +66,7 @@ public final class Mending {
     private final RangeGate gate;
     private List<CommitWait> commitWaits = new ArrayList<>();
     private final Map<Long, FetchWait> fetches = new HashMap<>();
+    private final List<BlockRange> requestedRepairs = new ArrayList<>();
     private long nextFetchId = 1;
 
     public Mending(
@@ -90,8 +98,8 @@ public final class Mending {
                                     }
                                     switch (result) {
                                         case ReadResult.Ok(Blocks blocks) -> done.accept(blocks);
-                                        case ReadResult.Corrupt _ -> {
-                                            environment.counters().corrupt.increment();
+                                        case ReadResult.Corrupt damage -> {
+                                            group.noteDamage(replica.device().id(), damage);
                                             whenCommitted(
                                                     range,
                                                     () -> fetch(range, others(), true, done));
@@ -131,6 +139,31 @@ public final class Mending {
                                     primary.appendContents(range, blocks, _ -> done.accept(true));
                                     gate.release(range);
                                 }));
+    }
+
+    /** A backup has found its copy damaged: the range is rewritten on all members. */
+    public void onRepairRequest(ProcessId from, GroupMessage.Fetch request) {
+        BlockRange range = request.range();
+        if (request.epoch() != primary.leadEpoch()
+                || !primary.config().isMember(from)
+                || !primary.isServing()
+                || group.handsOver()
+                || !primary.takesMore()
+                || requestedRepairs.size() >= REQUESTED_REPAIRS_MAX
+                || requestedRepairs.stream().anyMatch(range::overlaps)) {
+            return;
+        }
+        requestedRepairs.add(range);
+        repair(
+                range,
+                repaired -> {
+                    requestedRepairs.remove(range);
+                    if (repaired) {
+                        LOG.info("{}: repaired {}, damaged on {}", group.id(), range, from.node());
+                    } else {
+                        LOG.error("{}: no member has an intact copy of {}", group.id(), range);
+                    }
+                });
     }
 
     /**

@@ -379,6 +379,9 @@ public final class Follower {
         replica.read(
                 fetch.range(),
                 result -> {
+                    if (result instanceof ReadResult.Corrupt damage) {
+                        group.noteDamage(replica.device().id(), damage);
+                    }
                     Blocks blocks =
                             result instanceof ReadResult.Ok(Blocks intact)
                                     ? intact

@@ -140,6 +140,9 @@ public final class NearReads {
         replica.read(
                 range,
                 result -> {
+                    if (result instanceof ReadResult.Corrupt damage) {
+                        requestRepair(range, damage);
+                    }
                     boolean holds =
                             !environment.rules().has(Rule.NEAR_CHECK)
                                     || (lead == follower.followed()
@@ -157,6 +160,15 @@ public final class NearReads {
                                             cipher.open(range, blocks)));
                     forgetEnded();
                 });
+    }
+
+    /** The primary answers the read from its own copy, and would never notice the damage. */
+    private void requestRepair(BlockRange range, ReadResult.Corrupt damage) {
+        group.noteDamage(replica.device().id(), damage);
+        Follower.Following lead = follower.followed();
+        if (lead != null) {
+            send(lead.primary, GroupMessage.Fetch.repairRequest(group.id(), lead.leadEpoch, range));
+        }
     }
 
     private void forgetEnded() {

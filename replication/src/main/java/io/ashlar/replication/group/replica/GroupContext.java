@@ -1,5 +1,7 @@
 package io.ashlar.replication.group.replica;
 
+import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
@@ -20,12 +22,16 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What all that works for a group knows of it: where it stands by this node's view, and what this
  * process has proposed for it. Owned by the group's shard.
  */
 public final class GroupContext {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupContext.class);
+
     private final PgId id;
     private final GroupEnvironment environment;
     private final Shard shard;
@@ -218,5 +224,11 @@ public final class GroupContext {
     public boolean mayCache(VolumeId volume) {
         VolumeRecord record = view.volumes().get(volume);
         return record != null && record.traits().durability() == Durability.REPLICATED;
+    }
+
+    /** Counts and logs a damaged block that a read has found on this node. */
+    public void noteDamage(DeviceId device, ReadResult.Corrupt damage) {
+        environment.counters().corrupt.increment();
+        LOG.warn("{}: damaged block on device {}: {}", id, device, damage);
     }
 }

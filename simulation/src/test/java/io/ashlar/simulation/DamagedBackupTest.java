@@ -1,0 +1,57 @@
+package io.ashlar.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.world.SimDisk;
+import io.ashlar.simulation.world.SimWorld;
+import org.junit.jupiter.api.Test;
+
+/** A backup that finds a damaged block while it answers a read has it repaired. */
+final class DamagedBackupTest {
+    /** In this run no scrub begins by itself. */
+    private static final long SEED = 51;
+
+    /** Protects a block from staying one replica short until the next scrub. */
+    @Test
+    void aReadRepairsTheBackup() {
+        SimulatedCluster cluster =
+                new SimulatedCluster(
+                        SEED,
+                        Options.random(SEED).on(new Options.Cluster(3, 1, 3, 2, 1)),
+                        new ReplicationProgram(PgRules.ALL, ReplicationSettings.DEFAULT),
+                        false);
+        SimWorld world = cluster.world();
+        cluster.setWorking(false);
+        world.runFor(SimWorld.SECOND);
+        ScriptedVolume volume = new ScriptedVolume(cluster, 1, 16 * Sizes.BLOCK_BYTES);
+        PgConfig group = cluster.newest().placementGroups().get(volume.groupOf(0));
+        NodeId backup =
+                group.members().keySet().stream()
+                        .filter(node -> !node.equals(group.primary()))
+                        .findFirst()
+                        .orElseThrow();
+        Payload written = volume.write(backup, 0);
+        SimDisk disk = cluster.simNode(backup).disks().getFirst();
+        disk.flipBits();
+        world.runFor(20 * SimWorld.SECOND);
+        assertThat(disk.damaged(group.id())).containsOnlyKeys(volume.chunk(0));
+
+        // The first read only asks for the loan; the second one is tried on the backup.
+        for (int read = 0; read < 2; read++) {
+            assertThat(volume.read(backup, 0))
+                    .isInstanceOfSatisfying(
+                            PgReply.Done.class, data -> assertThat(data.data()).isEqualTo(written));
+            world.runFor(200 * SimWorld.MILLI);
+        }
+        world.runFor(SimWorld.SECOND);
+
+        assertThat(disk.damaged(group.id())).isEmpty();
+    }
+}

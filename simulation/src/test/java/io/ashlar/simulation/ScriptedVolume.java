@@ -1,0 +1,86 @@
+package io.ashlar.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.simulation.world.SimWorld;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A volume that no workload uses: a test writes and reads the first block of its chunks. */
+final class ScriptedVolume {
+    private static final long TIMEOUT_NANOS = 60 * SimWorld.SECOND;
+
+    private final SimulatedCluster cluster;
+    private final VolumeRecord volume;
+
+    ScriptedVolume(SimulatedCluster cluster, int chunks, int chunkBytes) {
+        this.cluster = cluster;
+        Outcome created =
+                cluster.submit(
+                        new Command.CreateVolume(
+                                "scripted",
+                                "pool",
+                                (long) chunks * chunkBytes,
+                                chunkBytes,
+                                512,
+                                0,
+                                Objects.requireNonNull(cluster.tools()).process().id(),
+                                -1));
+        VolumeId id = new VolumeId(((Outcome.Applied) created).value());
+        this.volume = cluster.newest().volumes().get(id);
+    }
+
+    ChunkId chunk(long index) {
+        return new ChunkId(volume.id(), ChunkId.FIRST_LAYER, index);
+    }
+
+    PgId groupOf(long chunk) {
+        ControlState state = cluster.newest();
+        return volume.placementGroup(chunk, state.pools().get(volume.pool()));
+    }
+
+    Payload write(NodeId by, long chunk) {
+        byte[] bytes = new byte[Sizes.BLOCK_BYTES];
+        Arrays.fill(bytes, (byte) 7);
+        Payload data = Payload.of(bytes);
+        int[] checksums = Blocks.checksummed(data).checksums();
+        PgRequest write =
+                new PgRequest.Write(
+                        groupOf(chunk), volume.accessEpoch(), chunk(chunk), 0, data, checksums);
+        assertThat(submit(by, write)).isInstanceOf(PgReply.Done.class);
+        return data;
+    }
+
+    PgReply read(NodeId by, long chunk) {
+        return submit(
+                by,
+                new PgRequest.Read(
+                        groupOf(chunk), volume.accessEpoch(), chunk(chunk), 0, Sizes.BLOCK_BYTES));
+    }
+
+    void delete() {
+        cluster.submit(new Command.DeleteVolume(volume.id(), volume.accessEpoch()));
+    }
+
+    private PgReply submit(NodeId by, PgRequest request) {
+        SimNode.Life life = Objects.requireNonNull(cluster.simNode(by).life());
+        AtomicReference<PgReply> reply = new AtomicReference<>();
+        life.program().groups().submit(request, life.process().shard("script"), reply::set);
+        assertThat(cluster.world().runUntil(() -> reply.get() != null, TIMEOUT_NANOS)).isTrue();
+        return reply.get();
+    }
+}
