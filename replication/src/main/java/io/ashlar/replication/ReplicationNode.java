@@ -24,6 +24,7 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
 import io.ashlar.replication.group.shared.HandOvers.Leave;
 import io.ashlar.replication.group.shared.LearnShare;
+import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
@@ -174,6 +175,7 @@ public final class ReplicationNode implements BlockGroups {
                         new ScrubBudget(scrub),
                         budget(metadata.state().settings()),
                         new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
+                        new ReconcileBudget(settings.reconcileBytes()),
                         clock.nanos(),
                         fatal);
         this.views = new ControlState[shards.size()];

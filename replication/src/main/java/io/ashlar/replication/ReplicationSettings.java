@@ -20,6 +20,7 @@ import io.ashlar.common.Check;
  *     that it learns; one piece from each teacher always is
  * @param calmNanos how long a backup must have answered without a break before it is given the lead
  * @param handOversMax most leads that a process gives away at a time
+ * @param reconcileBytes most data that the reconciling groups of a process hold in memory
  */
 public record ReplicationSettings(
         long beaconNanos,
@@ -33,7 +34,8 @@ public record ReplicationSettings(
         int copyBytesInFlight,
         long learnBytesInFlight,
         long calmNanos,
-        int handOversMax) {
+        int handOversMax,
+        long reconcileBytes) {
     private static final long MILLI = 1_000_000L;
 
     public ReplicationSettings {
@@ -68,7 +70,8 @@ public record ReplicationSettings(
                     512 * 1024,
                     32 << 20,
                     3_000 * MILLI,
-                    4);
+                    4,
+                    16 << 20);
 
     /** The same with other limits. */
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
@@ -84,7 +87,8 @@ public record ReplicationSettings(
                 pieceBytesInFlight,
                 learnBytesInFlight,
                 calmNanos,
-                handOversMax);
+                handOversMax,
+                reconcileBytes);
     }
 
     /** The same with another calm before a lead is handed over. */
@@ -101,7 +105,26 @@ public record ReplicationSettings(
                 copyBytesInFlight,
                 learnBytesInFlight,
                 nanos,
-                handOversMax);
+                handOversMax,
+                reconcileBytes);
+    }
+
+    /** The same with another memory budget for reconcile. */
+    public ReplicationSettings withReconcileBytes(long bytes) {
+        return new ReplicationSettings(
+                beaconNanos,
+                leaseNanos,
+                graceNanos,
+                tickNanos,
+                resendNanos,
+                joinNanos,
+                logEntriesMax,
+                copyBytes,
+                copyBytesInFlight,
+                learnBytesInFlight,
+                calmNanos,
+                handOversMax,
+                bytes);
     }
 
     /** The same with another limit on what a process learns at a time. */
@@ -118,6 +141,7 @@ public record ReplicationSettings(
                 copyBytesInFlight,
                 bytesInFlight,
                 calmNanos,
-                handOversMax);
+                handOversMax,
+                reconcileBytes);
     }
 }

@@ -57,6 +57,7 @@ public final class SimDevice implements ChunkDevice {
     /** Groups of which an entry was refused: later ones are, too. */
     private final Set<PgId> withGap = new HashSet<>();
 
+    private long readingBytes;
     private boolean syncing;
     private boolean closed;
 
@@ -216,7 +217,16 @@ public final class SimDevice implements ChunkDevice {
 
     @Override
     public void read(PgId pg, BlockRange range, Executor executor, Consumer<ReadResult> done) {
-        fetch(() -> readNow(pg, range), executor, done);
+        long bytes = (long) range.count() * Sizes.BLOCK_BYTES;
+        readingBytes += bytes;
+        disk.noteReading(readingBytes);
+        fetch(
+                () -> readNow(pg, range),
+                executor,
+                result -> {
+                    readingBytes -= bytes;
+                    done.accept(result);
+                });
     }
 
     private ReadResult readNow(PgId pg, BlockRange range) {

@@ -83,6 +83,7 @@ public final class SimDisk {
     private final Map<PgId, GroupStore> platter = new TreeMap<>();
     private final ArrayDeque<List<StoreOp>> unsynced = new ArrayDeque<>();
     private long hangsUntilNanos;
+    private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
     private @Nullable String failure;
@@ -102,6 +103,15 @@ public final class SimDisk {
 
     public NodeId node() {
         return node;
+    }
+
+    /** The most bytes that one process was reading from it at the same time. */
+    public long readBytesPeak() {
+        return readBytesPeak;
+    }
+
+    void noteReading(long bytes) {
+        readBytesPeak = Math.max(readBytesPeak, bytes);
     }
 
     SimRandom random() {

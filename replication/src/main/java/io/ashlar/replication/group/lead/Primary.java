@@ -53,9 +53,9 @@ import org.slf4j.LoggerFactory;
 /**
  * This process leads a group, for one lead: it makes the members equal (reconcile), then numbers
  * entries, sends them to every member in parallel and commits them in order when all hold them. It
- * lives until the lead ends; callbacks that come later find it closed. Requests are in {@link
- * Requests}, learners in {@link Teaching}, what nobody waits for in {@link Upkeep}. Owned by the
- * group's shard.
+ * lives until the lead ends; callbacks that come later find it closed. Reconcile's entries are in
+ * {@link Reconciliation}, requests in {@link Requests}, learners in {@link Teaching}, what nobody
+ * waits for in {@link Upkeep}. Owned by the group's shard.
  *
  * <pre>
  *   AWAIT_PROMISES ──all members promised──▶ RECONCILING ──all named ranges committed──▶ SERVING
@@ -69,9 +69,6 @@ public final class Primary implements Lead {
         RECONCILING,
         SERVING
     }
-
-    /** Ranges that are read and appended at a time while reconciling. */
-    private static final int RECONCILE_PARALLEL = 8;
 
     /**
      * Contents are written again in pieces that end at multiples of this: no write that is one step
@@ -119,6 +116,7 @@ public final class Primary implements Lead {
     private final Scrub scrub;
     private final List<Upkeep> upkeep;
     private final Loans loans;
+    private final Reconciliation reconciliation;
     private final long leadEpoch;
     private final Members members;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -140,9 +138,6 @@ public final class Primary implements Lead {
 
     /** The newest one that all had on stable storage when it was committed. */
     private long forcedThrough;
-
-    private ArrayDeque<BlockRange> reconcileLeft = new ArrayDeque<>();
-    private int reconcileRunning;
 
     public Primary(
             GroupContext group,
@@ -172,6 +167,7 @@ public final class Primary implements Lead {
                         new Flattening(this, group, environment, replica, gate, requests.seen()),
                         new ArrivingVolume(this, group, environment, replica, gate, sweep));
         this.loans = new Loans(this, group, environment);
+        this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());
         this.members = new Members(group, environment);
         takeMembers();
     }
@@ -207,6 +203,7 @@ public final class Primary implements Lead {
     public void close() {
         closed = true;
         pending.clear();
+        reconciliation.close();
         requests.close();
         teaching.close();
         upkeep.forEach(Upkeep::close);
@@ -380,8 +377,7 @@ public final class Primary implements Lead {
         }
         cachedThrough = group.mayCache() ? top : 0;
         state = State.RECONCILING;
-        reconcileLeft = new ArrayDeque<>(named);
-        reconcileMore();
+        reconciliation.start(named);
     }
 
     private void addPieces(BlockRange range, Set<BlockRange> pieces) {
@@ -395,41 +391,10 @@ public final class Primary implements Lead {
         }
     }
 
-    /** Writes its own contents of every named range as ordinary entries of this lead. */
-    private void reconcileMore() {
-        while (reconcileRunning < RECONCILE_PARALLEL && !reconcileLeft.isEmpty()) {
-            BlockRange range = reconcileLeft.removeFirst();
-            reconcileRunning++;
-            requests.mending()
-                    .readOwn(
-                            range,
-                            blocks -> {
-                                reconcileRunning--;
-                                if (blocks != null) {
-                                    appendContents(range, blocks, null);
-                                } else if (range.count() > 1) {
-                                    for (int i = 0; i < range.count(); i++) {
-                                        reconcileLeft.addLast(
-                                                new BlockRange(
-                                                        range.chunk(), range.first() + i, 1));
-                                    }
-                                } else {
-                                    // All members said that theirs is damaged: there is nothing to
-                                    // make
-                                    // equal, and reads of it are answered so, until it is written
-                                    // again.
-                                    LOG.error("{}: no member has an intact copy of {}", pg, range);
-                                }
-                                reconcileMore();
-                            });
-        }
-        serveIfReconciled();
-    }
-
-    private void serveIfReconciled() {
-        if (state == State.RECONCILING
-                && reconcileLeft.isEmpty()
-                && reconcileRunning == 0
+    void serveIfReconciled() {
+        if (!closed
+                && state == State.RECONCILING
+                && reconciliation.isAppended()
                 && pending.isEmpty()) {
             state = State.SERVING;
             force(_ -> {}); // perhaps the set has shrunk
@@ -469,7 +434,7 @@ public final class Primary implements Lead {
                 reply);
     }
 
-    private static LogEntry.Kind kindOf(BlockRange range, Blocks blocks) {
+    static LogEntry.Kind kindOf(BlockRange range, Blocks blocks) {
         if (!blocks.data().isZero()) {
             return LogEntry.Kind.WRITE;
         }
@@ -656,6 +621,7 @@ public final class Primary implements Lead {
             }
         }
         if (committedAny && !closed) {
+            reconciliation.onCommit(replica.committed());
             requests.onCommit();
             serveIfReconciled();
         }

@@ -23,6 +23,7 @@ import java.util.function.Consumer;
  * @param handOvers bounds how many leads are given away at a time
  * @param copies bounds what is copied to learners
  * @param learnShare what this process lets each of its teachers have in flight
+ * @param reconciles bounds what new primaries hold in memory while they reconcile
  * @param startedNanos when the process started
  * @param fatal called when this process can no longer keep its promises, with the reason; it does
  *     not go on
@@ -42,6 +43,7 @@ public record GroupEnvironment(
         ScrubBudget scrub,
         CopyBudget copies,
         LearnShare learnShare,
+        ReconcileBudget reconciles,
         long startedNanos,
         Consumer<String> fatal) {
     /**
