@@ -146,6 +146,25 @@ public record DeviceConfig(
                 clock);
     }
 
+    public DeviceConfig withOpenFilesMax(int files) {
+        return new DeviceConfig(
+                directory,
+                cluster,
+                node,
+                nativeDirectory,
+                capacityBytes,
+                reserveBytes,
+                journalBytes,
+                memtableBytes,
+                blockCacheBytes,
+                files,
+                readerThreads,
+                pendingMax,
+                pendingBytesMax,
+                queue,
+                clock);
+    }
+
     /** Both limits of what RocksDB holds in memory. */
     public DeviceConfig withMemory(long memtableBytes, long blockCacheBytes) {
         return copy(

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -226,6 +230,81 @@ class StartupErrorsIT {
                             "mount -t tmpfs -o size=1m tmpfs \"$0\" && exec \"$@\"",
                             home.resolve(directory).toString());
             assertThat(refusal(process, 1)).contains(directory).contains("is full: 1 MiB free");
+        }
+    }
+
+    /** Protects operators from a node that would run out of file descriptors. */
+    @Test
+    void aLowLimitOnOpenFilesIsToldInOneLine() throws Exception {
+        String line = refusal(start(configuration(CLUSTER), "prlimit", "--nofile=400"), 1);
+        assertThat(line).contains("the limit on open files is 400").contains("ulimit -n");
+        assertThat(filesIn("data")).isEmpty();
+    }
+
+    /** Protects the store and Raft: clients cannot take the file descriptors that they need. */
+    @Test
+    void clientsLeaveFileDescriptorsForTheNode() throws Exception {
+        int limit = 1024;
+        Process node = start(configuration(CLUSTER), "prlimit", "--nofile=" + limit);
+        awaitHealthy();
+        Awaitility.await().atMost(PATIENCE).until(this::isLoginTaken);
+        List<Socket> clients = new ArrayList<>();
+        try {
+            for (int i = 0; i < 256; i++) {
+                connect(ports[4], 1, clients);
+            }
+            int sessions = 0;
+            for (int i = 0; i < limit; i++) {
+                sessions += logsIn(connect(ports[0], 1 + i % 2, clients), i) ? 1 : 0;
+                assertThat(openFiles(node)).isLessThan(limit - 200);
+            }
+            assertThat(sessions).isGreaterThan(128);
+        } finally {
+            for (Socket client : clients) {
+                client.close();
+            }
+        }
+        awaitHealthy();
+        Awaitility.await().atMost(PATIENCE).until(this::isLoginTaken);
+        assertThat(home.resolve("node.log")).content().contains("the limit on open files is 1024");
+        stop(node);
+    }
+
+    private boolean isLoginTaken() throws IOException {
+        try (Socket socket = connect(ports[0], 1, new ArrayList<>())) {
+            return logsIn(socket, 0);
+        }
+    }
+
+    private static Socket connect(int port, int source, List<Socket> clients) throws IOException {
+        InetAddress from = InetAddress.ofLiteral("127.0.0." + source);
+        Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port, from, 0);
+        clients.add(socket);
+        socket.setSoTimeout((int) PATIENCE.toMillis());
+        return socket;
+    }
+
+    /** Opens an iSCSI session with one Login Request (RFC 7143, section 11.12). */
+    private static boolean logsIn(Socket socket, int host) throws IOException {
+        byte[] keys =
+                "InitiatorName=iqn.2026-11.test:host%s\0TargetName=iqn.2026-11.io.ashlar:%s\0"
+                        .formatted(host, CLUSTER)
+                        .getBytes(StandardCharsets.US_ASCII);
+        ByteBuffer request = ByteBuffer.allocate(48 + (keys.length + 3) / 4 * 4);
+        request.putShort(0, (short) 0x4387); // from the operational stage to full feature phase
+        request.putInt(4, keys.length).put(48, keys);
+        try {
+            socket.getOutputStream().write(request.array());
+            byte[] response = socket.getInputStream().readNBytes(48);
+            return response.length == 48 && response[36] == 0; // Status-Class: success
+        } catch (SocketException _) {
+            return false; // reset by the node
+        }
+    }
+
+    private static long openFiles(Process process) throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("/proc/" + process.pid() + "/fd"))) {
+            return files.count();
         }
     }
 }

@@ -20,7 +20,6 @@ public final class NvmeTarget implements AutoCloseable {
     private static final int CAPSULE_BYTES_MAX = 8 * 1024;
     private static final int TRANSFER_BYTES_MAX = 256 * 1024;
     private static final int CONNECT_SECONDS = 10;
-    private static final int CONNECTIONS_MAX = 2048;
     private static final int HALF_OPEN_MAX = 256;
     private static final String REVISION = "0.1";
 
@@ -61,7 +60,8 @@ public final class NvmeTarget implements AutoCloseable {
                                 CONNECT_SECONDS),
                         controllers,
                         budget);
-        Places places = new Places(CONNECTIONS_MAX, CONNECTIONS_MAX * 3 / 4);
+        Places places =
+                new Places(config.connectionsMax(), Math.max(1, config.connectionsMax() * 3 / 4));
         Places halfOpen = new Places(HALF_OPEN_MAX, HALF_OPEN_MAX / 2);
         NvmeServer queues =
                 NvmeServer.start(loops, config.address(), target, false, places, halfOpen);

@@ -49,7 +49,8 @@ class NvmeTargetTest {
         InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
         target =
                 NvmeTarget.start(
-                        new NvmeTargetConfig(any, any, SUBSYSTEM, 16 * MIB),
+                        new NvmeTargetConfig(
+                                any, any, SUBSYSTEM, 16 * MIB, NvmeTargetConfig.CONNECTIONS_MAX),
                         volumes,
                         budget,
                         loops);

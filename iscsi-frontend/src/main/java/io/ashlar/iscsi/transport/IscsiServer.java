@@ -1,6 +1,7 @@
 package io.ashlar.iscsi.transport;
 
 import io.ashlar.iscsi.session.TargetContext;
+import io.ashlar.volume.transport.ConnectionLimit;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -67,6 +68,7 @@ public final class IscsiServer {
                 new ServerBootstrap()
                         .group(loops.group())
                         .channel(loops.channelType())
+                        .handler(new ConnectionLimit("iSCSI", places))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -112,16 +114,8 @@ public final class IscsiServer {
             return;
         }
         InetAddress source = peer.getAddress();
-        if (!places.enter(source)) {
-            refuse(child, places, halfOpen);
-            return;
-        }
         open.add(child);
-        child.closeFuture()
-                .addListener(_ -> {
-                    open.remove(child);
-                    places.leave(source);
-                });
+        child.closeFuture().addListener(_ -> open.remove(child));
         if (!halfOpen.enter(source)) {
             refuse(child, places, halfOpen);
             return;

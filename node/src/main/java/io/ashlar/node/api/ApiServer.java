@@ -31,7 +31,8 @@ public final class ApiServer implements AutoCloseable {
     /** Pieces of volumes in this node's memory at a time, of a MiB each; further requests wait. */
     private static final int PIECES_MAX = 24;
 
-    private static final int CONNECTIONS_MAX = 256;
+    /** Connections that a node takes if it has enough file descriptors. */
+    public static final int CONNECTIONS_MAX = 256;
 
     private static final HeaderName KEY_HEADER = HeaderNames.create("Idempotency-Key");
     private static final HeaderName USER_HEADER = HeaderNames.create(Caller.USER_HEADER);
@@ -42,7 +43,7 @@ public final class ApiServer implements AutoCloseable {
     private final WebServer server;
     private final Semaphore pieces = new Semaphore(PIECES_MAX);
 
-    private ApiServer(AdminApi api, Clock clock, HostPort address) {
+    private ApiServer(AdminApi api, Clock clock, HostPort address, int connectionsMax) {
         this.api = api;
         this.clock = clock;
         this.server =
@@ -50,7 +51,7 @@ public final class ApiServer implements AutoCloseable {
                         .address(InetAddress.ofLiteral(address.host()))
                         .port(address.port())
                         .maxPayloadSize(SnapshotContents.PIECE_BYTES_MAX)
-                        .maxTcpConnections(CONNECTIONS_MAX)
+                        .maxTcpConnections(connectionsMax)
                         // Also what ends a connection whose client asked for that.
                         .idleConnectionTimeout(Duration.ofSeconds(30))
                         .idleConnectionPeriod(Duration.ofSeconds(10))
@@ -65,10 +66,11 @@ public final class ApiServer implements AutoCloseable {
     /**
      * Starts to listen.
      *
+     * @param connectionsMax further connections wait in the listen backlog
      * @throws OperatorException if the port is taken
      */
-    public static ApiServer start(AdminApi api, Clock clock, HostPort address) {
-        ApiServer result = new ApiServer(api, clock, address);
+    public static ApiServer start(AdminApi api, Clock clock, HostPort address, int connectionsMax) {
+        ApiServer result = new ApiServer(api, clock, address, connectionsMax);
         RuntimeException cause = null;
         try {
             result.server.start();

@@ -51,6 +51,7 @@ final class DeviceSet implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeDirectory directory;
+    private final int indexFiles;
     private final Clock clock;
     private final RandomSource random;
     private final List<Slot> slots = new ArrayList<>(); // filled before anyone sees it
@@ -61,10 +62,12 @@ final class DeviceSet implements AutoCloseable {
     private DeviceSet(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            int indexFiles,
             Clock clock,
             RandomSource random) {
         this.configuration = configuration;
         this.directory = directory;
+        this.indexFiles = indexFiles;
         this.clock = clock;
         this.random = random;
     }
@@ -72,14 +75,16 @@ final class DeviceSet implements AutoCloseable {
     /**
      * Opens all that work, and formats those that are new, as {@link DeviceLayout} decides.
      *
+     * @param indexFiles most files that the index of each device keeps open
      * @throws OperatorException if one cannot be opened for another reason than that it is broken
      */
     static DeviceSet open(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            int indexFiles,
             Clock clock,
             RandomSource random) {
-        DeviceSet devices = new DeviceSet(configuration, directory, clock, random);
+        DeviceSet devices = new DeviceSet(configuration, directory, indexFiles, clock, random);
         boolean complete = false;
         try {
             devices.openAll();
@@ -168,6 +173,7 @@ final class DeviceSet implements AutoCloseable {
                 .withNativeDirectory(configuration.metadataDirectory().resolve("native"))
                 .withCapacityBytes(limits.deviceBytes())
                 .withReserveBytes(limits.deviceReserveBytes())
+                .withOpenFilesMax(indexFiles)
                 .withQueue(configuration.deviceQueue())
                 .withMemory(limits.memtableBytes(), limits.blockCacheBytes());
     }

@@ -139,6 +139,7 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private void start() {
+        DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
         UUID bootId = BootId.read();
         NodeDirectory directory =
@@ -149,7 +150,10 @@ public final class NodeAssembly implements AutoCloseable {
                                 configuration.cluster(),
                                 configuration.node()));
         DeviceSet devices =
-                opened("devices", DeviceSet.open(configuration, directory, clock, random));
+                opened(
+                        "devices",
+                        DeviceSet.open(
+                                configuration, directory, descriptors.indexFiles(), clock, random));
         long incarnation = directory.nextIncarnation(System.currentTimeMillis(), random);
         ProcessId self = new ProcessId(configuration.node(), incarnation);
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
@@ -284,7 +288,7 @@ public final class NodeAssembly implements AutoCloseable {
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));
         devices.working().forEach(metrics::add);
-        startTargets(target, volumes.service(), loops);
+        startTargets(target, volumes.service(), loops, descriptors);
         UsageRecorder usage =
                 opened(
                         "usage",
@@ -308,7 +312,8 @@ public final class NodeAssembly implements AutoCloseable {
                         usage,
                         metrics,
                         new ImportHost(volumes.service(), clock, controlShard, groups::hostsWait)),
-                metadata);
+                metadata,
+                descriptors.apiConnections());
         opened(
                 "farewell",
                 new Farewell(self, metadata, server, groups, volumes.moves(), clock::nanos)::say);
@@ -414,16 +419,19 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private void startApi(LocalNode local, MetadataClient metadata) {
+    private void startApi(LocalNode local, MetadataClient metadata, int connectionsMax) {
         HttpPeers peers = opened("peer interface", new HttpPeers());
         AdminApi api = new AdminApi(metadata, local, peers, random);
-        opened("interface", ApiServer.start(api, clock, configuration.addresses().api()));
+        opened(
+                "interface",
+                ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
     }
 
     /** One volume is served by both; what hosts have under way counts for the node as a whole. */
-    private void startTargets(String target, VolumeService volumes, Shards loops) {
+    private void startTargets(
+            String target, VolumeService volumes, Shards loops, DescriptorBudget descriptors) {
         var addresses = configuration.addresses();
-        IscsiLimits limits = MemoryShares.iscsi();
+        IscsiLimits limits = MemoryShares.iscsi(descriptors.iscsiConnections());
         MemoryBudget budget = new MemoryBudget(limits.nodeInFlightBytesMax());
         TransportLoops shared = TransportLoops.of(loops.loops(), loops.listenerType());
         try {
@@ -447,7 +455,8 @@ public final class NodeAssembly implements AutoCloseable {
                                         nvme.queues().socketAddress(),
                                         nvme.discovery().socketAddress(),
                                         "nqn.2026-11.io.ashlar:" + configuration.cluster(),
-                                        limits.inFlightBytesMax()),
+                                        limits.inFlightBytesMax(),
+                                        descriptors.nvmeConnections()),
                                 volumes,
                                 budget,
                                 shared));
@@ -471,11 +480,11 @@ public final class NodeAssembly implements AutoCloseable {
          * and its backups, for as many nodes as send it here. As much may wait for the disks; then
          * peers wait, too.
          */
-        static IscsiLimits iscsi() {
+        static IscsiLimits iscsi(int connectionsMax) {
             IscsiLimits whole = IscsiLimits.DEFAULT;
             long node = Math.min(whole.nodeInFlightBytesMax(), heapShare());
             return new IscsiLimits(
-                    whole.connectionsMax(),
+                    connectionsMax,
                     whole.halfOpenMax(),
                     whole.halfOpenPerSourceMax(),
                     whole.commandWindow(),

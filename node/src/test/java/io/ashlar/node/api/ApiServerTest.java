@@ -32,7 +32,10 @@ class ApiServerTest {
         }
         server =
                 ApiServer.start(
-                        new ApiFixture().api, new BootTimeClock(), new HostPort("127.0.0.1", port));
+                        new ApiFixture().api,
+                        new BootTimeClock(),
+                        new HostPort("127.0.0.1", port),
+                        ApiServer.CONNECTIONS_MAX);
         base = "http://127.0.0.1:" + server.port();
     }
 
@@ -154,7 +157,8 @@ class ApiServerTest {
     @Test
     void tellsWhenThePortIsTaken() {
         HostPort taken = new HostPort("127.0.0.1", server.port());
-        assertThatThrownBy(() -> ApiServer.start(new ApiFixture().api, new BootTimeClock(), taken))
+        assertThatThrownBy(
+                        () -> ApiServer.start(new ApiFixture().api, new BootTimeClock(), taken, 1))
                 .isInstanceOf(OperatorException.class)
                 .hasMessageContaining("cannot listen on " + taken);
     }

@@ -74,7 +74,7 @@ class DeviceSetTest {
     }
 
     private DeviceSet open() {
-        return DeviceSet.open(configuration, directory, new BootTimeClock(), random);
+        return DeviceSet.open(configuration, directory, 64, new BootTimeClock(), random);
     }
 
     private DeviceId damageTheFirst() throws IOException {

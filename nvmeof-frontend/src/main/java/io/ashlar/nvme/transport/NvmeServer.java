@@ -1,6 +1,7 @@
 package io.ashlar.nvme.transport;
 
 import io.ashlar.nvme.controller.TargetContext;
+import io.ashlar.volume.transport.ConnectionLimit;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -62,6 +63,7 @@ public final class NvmeServer implements AutoCloseable {
                 new ServerBootstrap()
                         .group(loops.group())
                         .channel(loops.channelType())
+                        .handler(new ConnectionLimit("NVMe", places))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -114,16 +116,8 @@ public final class NvmeServer implements AutoCloseable {
             return;
         }
         InetAddress source = peer.getAddress();
-        if (!places.enter(source)) {
-            refuse(child, places, halfOpen);
-            return;
-        }
         open.add(child);
-        child.closeFuture()
-                .addListener(_ -> {
-                    open.remove(child);
-                    places.leave(source);
-                });
+        child.closeFuture().addListener(_ -> open.remove(child));
         if (!halfOpen.enter(source)) {
             refuse(child, places, halfOpen);
             return;
