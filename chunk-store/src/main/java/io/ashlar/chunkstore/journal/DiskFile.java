@@ -148,7 +148,6 @@ public final class DiskFile implements PageFile {
         long at = first * PAGE_BYTES;
         long bytes = (long) count * PAGE_BYTES;
         if (!room.take(at, bytes)) {
-            room.give(at, bytes); // ext4 keeps the part that it could allocate
             return false;
         }
         if (channel.size() < at + bytes) { // a file system that takes no room before

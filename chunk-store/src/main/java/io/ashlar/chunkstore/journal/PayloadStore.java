@@ -166,7 +166,11 @@ public final class PayloadStore implements AutoCloseable {
         if (first + FreePages.REGION_PAGES > PAGES_MAX || !room.isFor(bytes)) {
             return false;
         }
-        return file.extend(first, FreePages.REGION_PAGES);
+        if (file.extend(first, FreePages.REGION_PAGES)) {
+            return true;
+        }
+        file.release(first, FreePages.REGION_PAGES); // ext4 keeps the part that it could allocate
+        return false;
     }
 
     /**
