@@ -233,6 +233,8 @@ public final class PayloadStore implements AutoCloseable {
         PayloadStore store = new PayloadStore(file, mapFile, map, journal, room);
         if (known != null && isKnown[0] && known.sequence() <= journal.position().sequence()) {
             store.take(known, later, room);
+        } else if (journal.position().sequence() > 1) {
+            LOG.info("the page map is missing or out of date; this start reads the whole index");
         }
         return store;
     }
@@ -246,7 +248,7 @@ public final class PayloadStore implements AutoCloseable {
             changesFrom = known.sequence();
             changes = later;
         } else {
-            LOG.warn("the page map is damaged or does not match the payload file");
+            LOG.warn("the page map is damaged or does not match; this start reads the whole index");
             free = allFree(room);
         }
     }
