@@ -162,8 +162,8 @@ public final class DiskFile implements PageFile {
     }
 
     @Override
-    public long nextHole(long page) throws IOException {
-        return room.nextHole(page * PAGE_BYTES) / PAGE_BYTES;
+    public boolean isAllocated(long first, int count) throws IOException {
+        return room.isAllocated(first * PAGE_BYTES, (long) count * PAGE_BYTES);
     }
 
     @Override

@@ -67,8 +67,8 @@ final class FailStopFile implements PageFile {
     }
 
     @Override
-    public long nextHole(long page) throws IOException {
-        return file.nextHole(page);
+    public boolean isAllocated(long first, int count) throws IOException {
+        return file.isAllocated(first, count);
     }
 
     @Override

@@ -13,9 +13,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 
 /**
- * Allocates, punches and finds the disk space of a file, with Linux's {@code fallocate(2)} and
- * {@code SEEK_HOLE}, which Java does not have. On a file system without {@code fallocate} nothing
- * is done, and files grow as they are written.
+ * Allocates, punches and finds the disk space of a file, with Linux's {@code fallocate(2)}, {@code
+ * FIEMAP} and {@code SEEK_HOLE}, which Java does not have. On a file system without {@code
+ * fallocate} nothing is done, and files grow as they are written.
  */
 @SuppressWarnings("restricted") // calls into the C library, which is loaded anyway
 final class FileSpace implements AutoCloseable {
@@ -25,14 +25,25 @@ final class FileSpace implements AutoCloseable {
     private static final int PUNCH_HOLE = 2;
     private static final int SEEK_HOLE = 4;
 
+    /** The request, and the layouts of struct fiemap and fiemap_extent in linux/fiemap.h. */
+    private static final long FIEMAP = 0xC020660BL;
+
+    private static final int MAP_START_AT = 0;
+    private static final int MAP_LENGTH_AT = 8;
+    private static final int MAP_FOUND_AT = 20;
+    private static final int MAP_CAPACITY_AT = 24;
+    private static final int MAP_BYTES = 32;
+    private static final int EXTENT_START_AT = 0;
+    private static final int EXTENT_LENGTH_AT = 16;
+    private static final int EXTENT_BYTES = 56;
+    private static final int EXTENTS_PER_CALL = 32;
+
     private static final int NO_SPACE = 28;
     private static final int NO_QUOTA = 122;
     private static final int FILE_TOO_LARGE = 27;
     private static final int NOT_SUPPORTED = 95;
     private static final int NO_SUCH_CALL = 38;
     private static final int INTERRUPTED = 4;
-    private static final int BEYOND_END = 6;
-    private static final int INVALID_ARGUMENT = 22;
 
     private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
     private static final VarHandle ERRNO =
@@ -61,6 +72,15 @@ final class FileSpace implements AutoCloseable {
                             ValueLayout.JAVA_INT,
                             ValueLayout.JAVA_LONG,
                             ValueLayout.JAVA_INT));
+    private static final MethodHandle IOCTL =
+            function(
+                    "ioctl",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.ADDRESS),
+                    Linker.Option.firstVariadicArg(2));
     private static final MethodHandle CLOSE =
             function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
@@ -127,18 +147,47 @@ final class FileSpace implements AutoCloseable {
         };
     }
 
-    /** The offset of the first hole from an offset on; that offset itself if it is not known. */
-    long nextHole(long at) throws IOException {
+    /**
+     * Whether all of a range is known to have disk space. Without {@code FIEMAP}, space that was
+     * allocated and never written counts as a hole.
+     */
+    boolean isAllocated(long at, long bytes) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(STATE);
-            long hole = (long) LSEEK.invokeExact(state, descriptor, at, SEEK_HOLE);
-            if (hole < 0 && errno(state) != BEYOND_END && errno(state) != INVALID_ARGUMENT) {
-                throw new IOException("cannot find holes in " + path + ": error " + errno(state));
+            MemorySegment map =
+                    arena.allocate(MAP_BYTES + EXTENTS_PER_CALL * EXTENT_BYTES, Long.BYTES);
+            map.set(ValueLayout.JAVA_INT, MAP_CAPACITY_AT, EXTENTS_PER_CALL);
+            long end = at + bytes;
+            for (long from = at; from < end; ) {
+                map.set(ValueLayout.JAVA_LONG, MAP_START_AT, from);
+                map.set(ValueLayout.JAVA_LONG, MAP_LENGTH_AT, end - from);
+                if ((int) IOCTL.invokeExact(state, descriptor, FIEMAP, map) != 0) {
+                    return (long) LSEEK.invokeExact(state, descriptor, from, SEEK_HOLE) >= end;
+                }
+                long covered = endOfAdjacentExtents(map, from);
+                if (covered == from) {
+                    return false;
+                }
+                from = covered;
             }
-            return Math.max(at, hole);
+            return true;
         } catch (Throwable e) {
             throw rethrown(e);
         }
+    }
+
+    /** How far the extents that were found reach from an offset on, without a gap. */
+    private static long endOfAdjacentExtents(MemorySegment map, long from) {
+        long end = from;
+        for (int i = 0; i < map.get(ValueLayout.JAVA_INT, MAP_FOUND_AT); i++) {
+            MemorySegment extent = map.asSlice(MAP_BYTES + (long) i * EXTENT_BYTES);
+            long start = extent.get(ValueLayout.JAVA_LONG, EXTENT_START_AT);
+            if (start > end) {
+                break;
+            }
+            end = Math.max(end, start + extent.get(ValueLayout.JAVA_LONG, EXTENT_LENGTH_AT));
+        }
+        return end;
     }
 
     private int call(int mode, long at, long bytes) throws IOException {

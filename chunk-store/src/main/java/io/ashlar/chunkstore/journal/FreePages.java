@@ -121,21 +121,16 @@ final class FreePages {
 
     /**
      * For the start, once all pages in use are marked: finds out which empty regions still take
-     * disk space. Those that the file system reports as fully written stay available. The others
-     * may be holes, half punched, or allocated and unwritten, so they are punched to be sure. If no
-     * empty region is left, one is allocated again, so that a full disk can still take a commit.
+     * disk space. Those that are fully allocated stay available. The others may be half punched, so
+     * they are punched again. If no empty region is left, one is allocated, so that a full disk can
+     * still take a commit.
      */
     void classifyEmptyRegions(PageFile file) throws IOException {
-        long nextHole = -1;
         for (int i = 0; i < regionCount; i++) {
-            if (regions[i].free == REGION_PAGES) {
-                if (nextHole < firstPageOf(i)) {
-                    nextHole = file.nextHole(firstPageOf(i));
-                }
-                if (nextHole < firstPageOf(i + 1)) {
-                    makeHole(i);
-                    punched.set(i);
-                }
+            if (regions[i].free == REGION_PAGES
+                    && !file.isAllocated(firstPageOf(i), REGION_PAGES)) {
+                makeHole(i);
+                punched.set(i);
             }
         }
         int spare = punched.nextSetBit(0);

@@ -37,11 +37,8 @@ public interface PageFile extends AutoCloseable {
      */
     boolean release(long first, int count) throws IOException;
 
-    /**
-     * The first page from this one on that may have no disk space: a hole, or a page that was
-     * allocated and never written.
-     */
-    long nextHole(long page) throws IOException;
+    /** Whether all these pages are known to have disk space, written or not. */
+    boolean isAllocated(long first, int count) throws IOException;
 
     @Override
     void close() throws IOException;

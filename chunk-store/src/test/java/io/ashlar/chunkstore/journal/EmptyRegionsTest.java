@@ -3,9 +3,12 @@ package io.ashlar.chunkstore.journal;
 import static io.ashlar.chunkstore.journal.FreePages.REGION_PAGES;
 import static io.ashlar.chunkstore.journal.NumberedStore.FIRST_PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
@@ -58,6 +61,21 @@ class EmptyRegionsTest {
         }
     }
 
+    /** Space allocated ahead is what takes writes when another program has filled the disk. */
+    @Test
+    void aRestartKeepsRegionsThatWereAllocatedAndNeverWritten() throws IOException {
+        assumeTrue(Files.getFileStore(directory).type().matches("ext4|xfs"), "needs FIEMAP");
+        try (DiskFile file = DiskFile.create(directory.resolve("blocks"))) {
+            NumberedStore numbered = NumberedStore.create(file, new ForgetfulDisk());
+            assertThat(numbered.store.ensure(3 * REGION_PAGES)).isTrue();
+        }
+        try (DiskFile file = DiskFile.open(directory.resolve("blocks"))) {
+            NumberedStore numbered = new NumberedStore(file, new ForgetfulDisk());
+            assertThat(numbered.store.freeBytes()).isEqualTo(3 * REGION_BYTES);
+            assertThat(numbered.store.fileBytes()).isCloseTo(allocatedBytes(), TOLERANCE);
+        }
+    }
+
     /** Punching a hole can need a metadata block, which a full file system does not have. */
     @Test
     void aHolePunchThatFindsNoSpaceIsRepeated() throws IOException {
@@ -71,9 +89,29 @@ class EmptyRegionsTest {
 
         disk.setFull(true);
         numbered.store.release();
-        assertThat(disk.nextHole(FIRST_PAGE)).isGreaterThan(FIRST_PAGE);
+        assertThat(disk.isAllocated(FIRST_PAGE, REGION_PAGES)).isTrue();
         disk.setFull(false);
         numbered.store.release();
-        assertThat(disk.nextHole(FIRST_PAGE)).isEqualTo(FIRST_PAGE);
+        assertThat(disk.isAllocated(FIRST_PAGE, 1)).isFalse();
+    }
+
+    /** The range has more extents than one query returns. */
+    @Test
+    void findsOneMissingPageInAFragmentedRange() throws IOException {
+        try (DiskFile file = DiskFile.create(directory.resolve("blocks"))) {
+            for (int parity = 0; parity < 2; parity++) {
+                for (int page = parity; page < 400; page += 2) {
+                    file.write(page, ByteBuffer.allocate(PageFile.PAGE_BYTES).put(0, (byte) 1));
+                }
+                file.force();
+            }
+            assertThat(file.isAllocated(0, 400)).isTrue();
+            assertThat(file.isAllocated(0, 401)).isFalse();
+
+            file.release(390, 1);
+            assertThat(file.isAllocated(0, 400)).isFalse();
+            assertThat(file.isAllocated(0, 390)).isTrue();
+            assertThat(file.isAllocated(391, 9)).isTrue();
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,12 +108,9 @@ final class ForgetfulDisk implements PageFile {
     }
 
     @Override
-    public long nextHole(long page) {
-        long hole = page;
-        while (stable.containsKey(hole) || since.containsKey(hole)) {
-            hole++;
-        }
-        return hole;
+    public boolean isAllocated(long first, int count) {
+        return LongStream.range(first, first + count)
+                .allMatch(page -> stable.containsKey(page) || since.containsKey(page));
     }
 
     /** While it is full, no hole can be punched. */
