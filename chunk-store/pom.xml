@@ -10,4 +10,9 @@
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <properties>
+    <!-- These tests wait for the disk much of the time. -->
+    <forkCount>2</forkCount>
+  </properties>
 </project>

@@ -68,6 +68,17 @@ final class PowerCutIT {
     @Test
     void whatWasAcknowledgedSurvivesALossOfAllPower() throws Exception {
         // Protects the only copy: kill -9 leaves what the kernel has in memory.
+        cut(1);
+    }
+
+    @Test
+    @Tag("faults")
+    void whatWasAcknowledgedSurvivesOneLossAfterAnother() throws Exception {
+        // Protects a disk that has recovered before, and a cached volume that is written alone.
+        cut(CUTS);
+    }
+
+    private void cut(int cuts) throws Exception {
         Path directory = DIRECTORY.resolve("cluster");
         int portOffset = Integer.getInteger("ashlar.portOffset", 0) + 300;
         try (Rack rack = new Rack(directory, DISK_BYTES)) {
@@ -82,7 +93,7 @@ final class PowerCutIT {
                             Map.of());
             try (cluster) {
                 cluster.start();
-                cutAgainAndAgain(cluster, rack);
+                cutAgainAndAgain(cluster, rack, cuts);
             } catch (Exception | AssertionError failure) {
                 System.out.println(cluster.logTails());
                 throw failure;
@@ -90,7 +101,7 @@ final class PowerCutIT {
         }
     }
 
-    private void cutAgainAndAgain(DevCluster cluster, Rack rack) throws Exception {
+    private void cutAgainAndAgain(DevCluster cluster, Rack rack, int cuts) throws Exception {
         VolumeInUse forced = new VolumeInUse(cluster, ONLY_COPY, random.nextLong());
         cluster.ashlar(1, "pool", "create", CACHED).orThrow();
         VolumeInUse cached =
@@ -102,7 +113,7 @@ final class PowerCutIT {
                         "replicated",
                         "--pool",
                         CACHED);
-        for (int cut = 1; cut <= CUTS; cut++) {
+        for (int cut = 1; cut <= cuts; cut++) {
             // Every other time there is nobody whose fsync keeps what the cached volume has.
             boolean isAlone = cut % 2 == 0;
             List<VolumeInUse> busy = isAlone ? List.of(cached) : List.of(cached, forced);

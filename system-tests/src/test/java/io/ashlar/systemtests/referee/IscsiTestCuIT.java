@@ -20,9 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * libiscsi's conformance suites against the real cluster: Debian 13's, which has all tests of the
@@ -131,10 +130,19 @@ final class IscsiTestCuIT {
                     "GetLBAStatus.UnmapSingle",
                     Verdict.FAIL);
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void conformsThroughNode(int node, DevCluster cluster) throws Exception {
+    @Test
+    void conformsThroughTheOwner(DevCluster cluster) throws Exception {
         // Protects what every initiator relies on: the commands and the transport, by the standard.
+        conformsThroughNode(1, cluster);
+    }
+
+    @Test
+    @Tag("interfaces")
+    void conformsThroughAnotherNode(DevCluster cluster) throws Exception {
+        conformsThroughNode(2, cluster);
+    }
+
+    private void conformsThroughNode(int node, DevCluster cluster) throws Exception {
         int lun = cluster.volume(VOLUME, "256MiB");
         String program = node == 1 ? newerProgram() : "iscsi-test-cu";
         String url = cluster.url(node, lun);
