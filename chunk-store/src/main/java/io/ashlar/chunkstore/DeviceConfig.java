@@ -16,9 +16,8 @@ import java.util.UUID;
  *     if {@code java.library.path} has it. One for all devices of a process: the first one counts
  * @param capacityBytes most bytes that the device may take; {@link #WHOLE_FILE_SYSTEM} for no limit
  *     but the file system's
- * @param reserveBytes room that stays free for compaction and logs: below it writes are refused,
- *     below half of it also what makes room or is needed to run (trims, log and state changes). At
- *     least {@link #RESERVE_BYTES_MIN}
+ * @param reserveBytes space that stays free for the index and for deletions; writes are refused
+ *     below it. At least {@link #RESERVE_BYTES_MIN}
  * @param journalBytes what the journal takes on the disk; a power cut has half of it replayed, and
  *     a state record takes a quarter at most. At least {@link #JOURNAL_BYTES_MIN}
  * @param memtableBytes so much of the index is in memory and not in files, and once more while it
@@ -31,6 +30,7 @@ import java.util.UUID;
  *     must stay below it: one more is a broken invariant, not something to wait for or to drop
  * @param pendingBytesMax as {@code pendingMax}, in bytes of payload
  * @param queue in which order requests go to the disk
+ * @param tickNanos how often free space is measured and reclaimed in the background
  * @param clock for how old the known free space is, and how long requests wait
  */
 public record DeviceConfig(
@@ -48,6 +48,7 @@ public record DeviceConfig(
         int pendingMax,
         long pendingBytesMax,
         QueuePolicy queue,
+        long tickNanos,
         Clock clock) {
     public static final long WHOLE_FILE_SYSTEM = Long.MAX_VALUE;
 
@@ -75,6 +76,7 @@ public record DeviceConfig(
         Check.argument(openFilesMax >= 64, "%s open files, least is 64", openFilesMax);
         Check.argument(readerThreads > 0 && readerThreads <= 64, "%s readers", readerThreads);
         Check.argument(pendingMax > 0 && pendingBytesMax > 0, "no pending operations allowed");
+        Check.argument(tickNanos > 0, "tick of %s ns", tickNanos);
     }
 
     /** What suits a server: 2 GiB reserve, journal, memtables and cache of 64 MiB, 4 readers. */
@@ -94,6 +96,7 @@ public record DeviceConfig(
                 65_536,
                 1L << 30,
                 QueuePolicy.AUTO,
+                1_000_000_000L,
                 clock);
     }
 
@@ -128,6 +131,14 @@ public record DeviceConfig(
     }
 
     public DeviceConfig withQueue(QueuePolicy policy) {
+        return copy(policy, tickNanos);
+    }
+
+    public DeviceConfig withTickNanos(long nanos) {
+        return copy(queue, nanos);
+    }
+
+    private DeviceConfig copy(QueuePolicy queue, long tickNanos) {
         return new DeviceConfig(
                 directory,
                 cluster,
@@ -142,7 +153,8 @@ public record DeviceConfig(
                 readerThreads,
                 pendingMax,
                 pendingBytesMax,
-                policy,
+                queue,
+                tickNanos,
                 clock);
     }
 
@@ -162,6 +174,7 @@ public record DeviceConfig(
                 pendingMax,
                 pendingBytesMax,
                 queue,
+                tickNanos,
                 clock);
     }
 
@@ -198,6 +211,7 @@ public record DeviceConfig(
                 pendingMax,
                 pendingBytesMax,
                 queue,
+                tickNanos,
                 clock);
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.chunkstore.rocks.DeviceDirectory;
 import io.ashlar.chunkstore.rocks.DeviceIdentity;
+import io.ashlar.chunkstore.rocks.NoSpace;
 import io.ashlar.chunkstore.rocks.RocksDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
@@ -18,6 +19,8 @@ import java.util.function.IntPredicate;
  * DIRECTORY/db/             RocksDB
  * DIRECTORY/blocks          payloads, and a journal
  * DIRECTORY/pages           which parts of that are taken, since the last clean end
+ * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
+ * DIRECTORY/reserve         preallocated space, released when the file system is full
  * DIRECTORY/native/         RocksDB's native library, unless configured otherwise
  * </pre>
  *
@@ -49,6 +52,15 @@ public final class RocksChunkDevice {
      */
     public static ChunkDevice open(DeviceConfig config, IntPredicate compressedPools) {
         return RocksDevice.open(config, compressedPools);
+    }
+
+    /**
+     * Whether a device that has failed for this {@linkplain ChunkDevice#failure reason} may be
+     * opened by a later process. That is so if only its index could not be written, for lack of
+     * space: the journal restores the index.
+     */
+    public static boolean mayOpenAgainAfter(String failure) {
+        return NoSpace.isIndexFailure(failure);
     }
 
     /**

@@ -19,12 +19,14 @@ final class Images {
 
     /**
      * Copies a device to which nothing is written. What RocksDB removes meanwhile is left out; the
-     * journal is copied first, so that it has what the tables lack.
+     * journal and the checkpoint number are copied first, so that they are not ahead of the tables.
      */
     static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to);
-        if (Files.exists(from.resolve("blocks"))) {
-            Files.copy(from.resolve("blocks"), to.resolve("blocks"));
+        for (String name : List.of("blocks", "flushed")) {
+            if (Files.exists(from.resolve(name))) {
+                Files.copy(from.resolve(name), to.resolve(name));
+            }
         }
         Files.walkFileTree(
                 from,
@@ -39,7 +41,7 @@ final class Images {
                     @Override
                     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                             throws IOException {
-                        if (file.endsWith("blocks")) {
+                        if (file.endsWith("blocks") || file.endsWith("flushed")) {
                             return FileVisitResult.CONTINUE;
                         }
                         try {

@@ -153,6 +153,24 @@ class SpaceTest {
         }
     }
 
+    /** Protects the same figures after a crash: they include what the journal replays. */
+    @Test
+    void poolSizesIncludeReplayedRecords() throws Exception {
+        Path original = directory.resolve("original");
+        RocksChunkDevice.format(small(original), RandomSource.system());
+        Path crashed;
+        try (TestDevice device = new TestDevice(small(original))) {
+            device.write(append(1, range(0, 100), blocks(100, 1)));
+            device.write(trim(2, range(0, 30)));
+            crashed = Images.atRest(original, directory.resolve("crashed"));
+        }
+        for (int start = 0; start < 2; start++) {
+            try (TestDevice device = new TestDevice(small(crashed))) {
+                assertThat(blocksOfPools(device)).containsEntry(1, 70L);
+            }
+        }
+    }
+
     private static SortedMap<Integer, Long> blocksOfPools(TestDevice device) throws Exception {
         var done = new CompletableFuture<SortedMap<Integer, Long>>();
         device.device.blocksOfPools(List.of(1, 2, 3), Runnable::run, done::complete);

@@ -21,7 +21,10 @@ final class Checkpoints {
 
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private static final long STALLED_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final RocksStore store;
+    private final FlushStamp stamp;
     private final PayloadStore payloads;
     private final DroppedGroups dropped;
     private final PoolSizes sizes;
@@ -47,12 +50,14 @@ final class Checkpoints {
     Checkpoints(
             String name,
             RocksStore store,
+            FlushStamp stamp,
             PayloadStore payloads,
             DroppedGroups dropped,
             PoolSizes sizes,
             long bytesMax,
             Failure failure) {
         this.store = store;
+        this.stamp = stamp;
         this.payloads = payloads;
         this.dropped = dropped;
         this.sizes = sizes;
@@ -61,12 +66,19 @@ final class Checkpoints {
         this.thread = Thread.ofPlatform().name(name).start(this::run);
     }
 
-    /** Returns when the journal has room for a commit with a batch of so many bytes. */
-    void awaitRoom(int batchBytes) throws RocksDBException, IOException {
+    /**
+     * Waits until the journal has room for a commit with a batch of so many bytes.
+     *
+     * @return false if it has none, and the index cannot be flushed for lack of space
+     */
+    boolean awaitRoom(int batchBytes) throws RocksDBException, IOException {
         while (!payloads.fits(batchBytes)) {
             beginUnlessUnderWay();
-            awaitEnd();
+            if (!awaitEnd()) {
+                return false;
+            }
         }
+        return true;
     }
 
     /** A commit is complete, and RocksDB has it. */
@@ -88,6 +100,7 @@ final class Checkpoints {
                     payloads.force();
                 }
                 PayloadStore.Mark next = payloads.mark(dropped.isSwept(), sizes.encode());
+                stamp.beforeFlush();
                 store.beginFlush();
                 bytes = 0;
                 rangeTombstones = 0;
@@ -99,15 +112,22 @@ final class Checkpoints {
         }
     }
 
-    private void awaitEnd() throws IOException {
+    /** False if the checkpoint is stalled for lack of space. */
+    private boolean awaitEnd() throws RocksDBException, IOException {
         lock.lock();
         try {
             while (mark != null) {
                 if (failure.isSet()) {
                     throw new IOException("the index takes nothing any more");
                 }
-                changed.awaitUninterruptibly();
+                if (store.isFlushStalled()) {
+                    return false;
+                }
+                changed.awaitNanos(STALLED_LOOK_NANOS);
             }
+            return true;
+        } catch (InterruptedException e) {
+            throw new IOException("interrupted while waiting for a checkpoint", e);
         } finally {
             lock.unlock();
         }
@@ -117,11 +137,13 @@ final class Checkpoints {
         for (var next = await(); next != null; next = await()) {
             try {
                 while (!store.isFlushed()) {
-                    java.util.concurrent.locks.LockSupport.parkNanos(LOOK_NANOS);
+                    java.util.concurrent.locks.LockSupport.parkNanos(
+                            store.isFlushStalled() ? STALLED_LOOK_NANOS : LOOK_NANOS);
                     if (isClosed()) {
                         return; // the next start takes it from the journal
                     }
                 }
+                stamp.afterFlush();
                 payloads.release(next);
             } catch (RocksDBException | IOException | RuntimeException | Error e) {
                 failure.set("the index cannot be written: " + e, e);

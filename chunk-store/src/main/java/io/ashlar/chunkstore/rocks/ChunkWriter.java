@@ -17,8 +17,8 @@ import org.rocksdb.RocksDBException;
  * of them into the batch when the commit ends. The write thread's.
  */
 final class ChunkWriter {
-    /** About what a unit takes in a batch, with its key. */
-    private static final int UNIT_BYTES = 160;
+    /** The most that a unit takes in a batch, with its key. */
+    static final int UNIT_BYTES = 192;
 
     private final PayloadStore payloads;
     private final BlockIndex index;
@@ -90,6 +90,8 @@ final class ChunkWriter {
             throws RocksDBException, IOException {
         ChunkId chunk = range.chunk();
         byte[] data = blocks.data().array();
+        // Compressed blocks go through the journal; the rest of a very large write goes to pages.
+        int batchBytesMax = payloads.recordBytesMax() / 4 * 3;
         change(
                 pg,
                 range,
@@ -102,6 +104,7 @@ final class ChunkWriter {
                     } else if (blocks.isZero(i)) {
                         set(batch, pg, chunk, unit, slot, block, Unit.ZEROS, checksum);
                     } else if (isCompressed
+                            && batch.bytes() + bytes() + payloads.recordBytes() < batchBytesMax
                             && packed.put(batch, pg, chunk, block, data, offset, checksum)) {
                         set(batch, pg, chunk, unit, slot, block, Unit.PACKED, checksum);
                     } else {

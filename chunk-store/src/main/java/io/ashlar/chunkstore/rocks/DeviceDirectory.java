@@ -106,9 +106,11 @@ public final class DeviceDirectory {
             if (isEmpty(directory)) {
                 return Optional.empty();
             }
+            Files.deleteIfExists(directory.resolve(ReserveFile.FILE));
             Files.createDirectories(aside);
             // The identity first: what is left behind by a crash is then no device.
-            for (String name : List.of(DeviceIdentity.FILE, DATABASE, BLOCKS, PAGES)) {
+            for (String name :
+                    List.of(DeviceIdentity.FILE, DATABASE, BLOCKS, PAGES, FlushStamp.FILE)) {
                 if (Files.exists(directory.resolve(name))) {
                     Files.move(
                             directory.resolve(name),

@@ -170,8 +170,11 @@ final class FormerBlocks {
                 long others = requests();
                 Optional<Piece> piece = next(now);
                 if (piece.isEmpty()) {
-                    finish(now, last);
-                    return;
+                    if (finish(now, last)) {
+                        return;
+                    }
+                    sleep(ROOM_NANOS);
+                    continue;
                 }
                 PgId pg = piece.get().units.getFirst().pg();
                 if (last != null && !last.equals(pg)) {
@@ -230,17 +233,27 @@ final class FormerBlocks {
                 && result.join() instanceof WriteResult.Durable;
     }
 
-    private void finish(Progress from, @Nullable PgId last) throws IOException {
+    /** False if there is no space for it yet. */
+    private boolean finish(Progress from, @Nullable PgId last) throws IOException {
         // The last pieces are on stable storage before the device says that there are none left.
-        if (write(new Piece(List.of(), from), false)) {
-            end.run();
-            packed.onAllNamed();
-            progress = null;
-            if (last != null) {
-                roomMaker.request(last);
-            }
-            LOG.info("all blocks have been moved to the new layout");
+        if (!write(new Piece(List.of(), from), false)) {
+            return false;
         }
+        try {
+            end.run();
+        } catch (IOException e) {
+            if (NoSpace.isCauseOf(e)) {
+                return false;
+            }
+            throw e;
+        }
+        packed.onAllNamed();
+        progress = null;
+        if (last != null) {
+            roomMaker.request(last);
+        }
+        LOG.info("all blocks have been moved to the new layout");
+        return true;
     }
 
     private void sleep(long nanos) {

@@ -33,7 +33,7 @@ final class GarbageLimit {
 
     /**
      * @param fileBytesMax the largest that a blob file gets
-     * @param freeBytes what is left on the device
+     * @param freeBytes what RocksDB's files may still grow by
      */
     GarbageLimit(RocksDB db, ColumnFamilyHandle family, long fileBytesMax, LongSupplier freeBytes) {
         this.db = db;
@@ -45,7 +45,8 @@ final class GarbageLimit {
     /** Sets what there is room for now. */
     void adjust() throws RocksDBException {
         long files = Math.max(1, db.getLongProperty(family, "rocksdb.num-blob-files"));
-        long affordable = Math.max(0, freeBytes.getAsLong() / FREE_PART / fileBytesMax);
+        long fitting = freeBytes.getAsLong() / fileBytesMax;
+        long affordable = fitting < 2 ? 0 : Math.max(1, fitting / FREE_PART);
         long taking = (long) (share * files);
         boolean isPlenty = affordable >= SHARE_MAX * files;
         if (isPlenty ? share != SHARE_MAX : isFarFrom(taking, affordable)) {
@@ -59,13 +60,13 @@ final class GarbageLimit {
     }
 
     private void set(double next) throws RocksDBException {
+        share = next; // it takes effect even if there is no space for the OPTIONS file
         db.setOptions(
                 family,
                 MutableColumnFamilyOptions.builder()
                         .setEnableBlobGarbageCollection(next > 0)
                         .setBlobGarbageCollectionAgeCutoff(next)
                         .build());
-        share = next;
     }
 
     /** Whether any file may take part. */

@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.journal.PayloadStore;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.RocksDBException;
 
@@ -16,7 +17,7 @@ final class IndexGate {
     /** Held while a commit becomes visible and RocksDB gets it. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile boolean isForcing;
+    private final AtomicInteger forcing = new AtomicInteger();
 
     IndexGate(PayloadStore payloads) {
         this.payloads = payloads;
@@ -32,16 +33,16 @@ final class IndexGate {
 
     /** Whether every commit is to be forced before RocksDB gets it. */
     boolean isForcing() {
-        return isForcing;
+        return forcing.get() > 0;
     }
 
     interface Work {
         void run() throws RocksDBException;
     }
 
-    /** Does something that has RocksDB write to files what it holds in memory. One at a time. */
+    /** Does something that has RocksDB write to files what it holds in memory. */
     void whileForced(Work work) throws RocksDBException, IOException {
-        isForcing = true;
+        forcing.incrementAndGet();
         try {
             lock.lock(); // who wrote a record before it could see this has it forced here
             try {
@@ -51,7 +52,7 @@ final class IndexGate {
             }
             work.run();
         } finally {
-            isForcing = false;
+            forcing.decrementAndGet();
         }
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
+import io.ashlar.common.CompareMark;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes about what it adds to the disk
  * @param blocks that it has contents for
- * @param frees it adds no contents: such batches are taken for longer when space runs short
+ * @param frees it adds no contents: such batches are accepted on a full device
  * @param piece what is to be moved, if it is that; then there are no ops
  * @param cached whether it may be told to be done before it is on stable storage
  */
@@ -49,6 +50,12 @@ record PendingWrite(
 
     /** What an op takes besides contents. */
     private static final int OP_BYTES = 128;
+
+    /** The most that a block adds to a journal record: its page, its former page or record. */
+    private static final int BLOCK_RECORD_BYTES = 64;
+
+    /** The most that a chunk's cover takes in a batch. */
+    private static final int COVER_BYTES = OP_BYTES + ChunkReader.BLOCKS_MAX / Byte.SIZE;
 
     /**
      * Checks the ops, and the data against its checksums: what was damaged on its way here must not
@@ -193,6 +200,37 @@ record PendingWrite(
     @Override
     public @Nullable BlockRange range() {
         return null;
+    }
+
+    /** An upper bound of what it adds to a journal record, apart from compressed blocks. */
+    long indexBytesMax() {
+        long total = piece == null ? 0 : OP_BYTES + indexBytesMax(blocks);
+        for (StoreOp op : ops) {
+            total += OP_BYTES;
+            total +=
+                    switch (op) {
+                        case StoreOp.Append(_, LogEntry entry, _) ->
+                                entryBytes(entry) + indexBytesMax(entry.range().count());
+                        case StoreOp.Copy copy -> indexBytesMax(copy.range().count());
+                        case StoreOp.Lose lose -> indexBytesMax(lose.range().count());
+                        case StoreOp.ReplaceLog replace ->
+                                replace.entries().stream()
+                                        .mapToLong(PendingWrite::entryBytes)
+                                        .sum();
+                        case StoreOp.PutState put -> put.state().length();
+                        case StoreOp.Committed _, StoreOp.TrimLog _, StoreOp.DropGroup _ -> 0;
+                    };
+        }
+        return total;
+    }
+
+    private static long indexBytesMax(int blocks) {
+        long units = blocks / Unit.BLOCKS + 2L;
+        return COVER_BYTES + units * ChunkWriter.UNIT_BYTES + (long) blocks * BLOCK_RECORD_BYTES;
+    }
+
+    private static long entryBytes(LogEntry entry) {
+        return OP_BYTES + (long) entry.marks().size() * CompareMark.BYTES;
     }
 
     /** Whether it drops the group; then it does nothing else. */

@@ -2,39 +2,82 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.common.PgId;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
 
-/** How many blocks there are of each pool. Safe for use by any thread. */
+/**
+ * How many blocks there are of each pool. Thread-safe.
+ *
+ * <p>The counts are stored in two places: with the page map at each checkpoint and clean stop, and
+ * in the index batch of each commit that changes them, so that journal replay restores them. Both
+ * use one encoding: pairs of pool 4 and count 8, where the pool -1 carries a revision that rises
+ * with each change. A start takes the higher revision.
+ */
 final class PoolSizes {
     private static final int ENTRY_BYTES = Integer.BYTES + Long.BYTES;
+    private static final int REVISION = -1;
+    private static final byte[] KEY = "pool-sizes".getBytes(StandardCharsets.US_ASCII);
 
-    private final Map<Integer, LongAdder> blocks = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> blocks = new HashMap<>();
+    private long revision;
+    private long revisionInIndex;
 
-    void add(PgId pg, long count) {
+    synchronized void add(PgId pg, long count) {
         if (count != 0) {
-            blocks.computeIfAbsent(pg.pool(), _ -> new LongAdder()).add(count);
+            blocks.merge(pg.pool(), count, (a, b) -> a + b == 0 ? null : a + b);
+            revision++;
         }
     }
 
-    /** All of them, as {@link #decode} takes it. */
-    byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(blocks.size() * ENTRY_BYTES);
-        blocks.forEach((pool, count) -> out.putInt(pool).putLong(count.sum()));
+    synchronized long of(int pool) {
+        return Math.max(0, blocks.getOrDefault(pool, 0L));
+    }
+
+    synchronized byte[] encode() {
+        ByteBuffer out = ByteBuffer.allocate((1 + blocks.size()) * ENTRY_BYTES);
+        out.putInt(REVISION).putLong(revision);
+        blocks.forEach((pool, count) -> out.putInt(pool).putLong(count));
         return out.array();
     }
 
-    /** Adds what {@link #encode} gave. */
-    void decode(byte[] encoded) {
-        ByteBuffer in = ByteBuffer.wrap(encoded);
-        while (in.remaining() >= ENTRY_BYTES) {
-            blocks.computeIfAbsent(in.getInt(), _ -> new LongAdder()).add(in.getLong());
+    /** Adds the counts to a commit's batch, if they have changed since the last one. */
+    synchronized void addTo(Batch batch, ColumnFamilyHandle family) throws RocksDBException {
+        if (revision != revisionInIndex) {
+            batch.put(family, KEY, Seal.close(KEY, encode()));
+            revisionInIndex = revision;
         }
     }
 
-    long of(int pool) {
-        LongAdder count = blocks.get(pool);
-        return count == null ? 0 : Math.max(0, count.sum());
+    /** For the start, after replay: takes the newer of the page map's counts and the index's. */
+    synchronized void restore(byte[] ofPageMap, RocksStore store) throws RocksDBException {
+        Map<Integer, Long> noted = decode(ofPageMap);
+        Map<Integer, Long> indexed = read(store);
+        revisionInIndex = indexed.getOrDefault(REVISION, 0L);
+        blocks.putAll(revisionInIndex > noted.getOrDefault(REVISION, 0L) ? indexed : noted);
+        Long restored = blocks.remove(REVISION);
+        revision = restored == null ? 0 : restored;
+    }
+
+    /** For the start, after replay, if the blocks are counted anew: these counts are the newest. */
+    synchronized void supersede(RocksStore store) throws RocksDBException {
+        revisionInIndex = read(store).getOrDefault(REVISION, 0L);
+        revision = revisionInIndex + 1;
+    }
+
+    private static Map<Integer, Long> read(RocksStore store) throws RocksDBException {
+        byte[] value = store.db().get(store.defaultFamily(), store.readOptions(), KEY);
+        return value == null ? Map.of() : decode(Seal.open("pool sizes", KEY, value));
+    }
+
+    private static Map<Integer, Long> decode(byte[] encoded) {
+        Map<Integer, Long> entries = new HashMap<>();
+        ByteBuffer in = ByteBuffer.wrap(encoded);
+        while (in.remaining() >= ENTRY_BYTES) {
+            entries.put(in.getInt(), in.getLong());
+        }
+        return entries;
     }
 }

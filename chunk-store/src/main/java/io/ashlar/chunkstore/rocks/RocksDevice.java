@@ -26,6 +26,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -89,6 +91,7 @@ public final class RocksDevice implements ChunkDevice {
 
     private final DeviceQueue queue;
     private final DroppedGroups dropped;
+    private final SpaceKeeper keeper;
     private final RoomMaker roomMaker;
     private final Checkpoints checkpoints;
     private final Thread writeThread;
@@ -101,6 +104,7 @@ public final class RocksDevice implements ChunkDevice {
             DeviceConfig config,
             IntPredicate compressedPools,
             DeviceIdentity identity,
+            ReserveFile reserve,
             RocksStore store,
             DiskFile file,
             DiskFile pages)
@@ -109,13 +113,8 @@ public final class RocksDevice implements ChunkDevice {
         this.id = identity.device();
         this.store = store;
         this.failure = new Failure("device " + id + " in " + directory);
-        this.gauge =
-                new SpaceGauge(
-                        directory,
-                        config,
-                        () -> store.fileBytes() + fileBytes(file),
-                        store::memtableBytes,
-                        this::freeInFiles);
+        FlushStamp stamp = FlushStamp.verify(directory, store);
+        this.gauge = new SpaceGauge(config, () -> usage(file, reserve));
         this.payloads =
                 PayloadStore.open(
                         file,
@@ -134,12 +133,15 @@ public final class RocksDevice implements ChunkDevice {
         ReadOptions readOptions = store.readOptions();
         Optional<byte[]> known = payloads.note();
         if (known.isPresent()) {
-            sizes.decode(known.get());
+            sizes.restore(known.get(), store);
         } else {
+            sizes.supersede(store);
             markTaken(db, places, readOptions);
         }
         payloads.onMarked(sizes.encode());
         gauge.refresh(); // what is free for payloads is known only now
+        reserve.refill(gauge.growableBytes());
+        gauge.refresh();
         PackedBlocks packed =
                 new PackedBlocks(
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
@@ -164,21 +166,23 @@ public final class RocksDevice implements ChunkDevice {
                         this::readTogether,
                         failure);
         this.dropped = new DroppedGroups(db, places, readOptions, payloads, sizes);
-        this.roomMaker =
-                new RoomMaker(
-                        "compact-" + directory.getFileName(),
+        this.keeper =
+                new SpaceKeeper(
+                        config,
                         store,
-                        RocksStore.blobFileBytes(config),
+                        payloads,
                         gauge,
+                        reserve,
                         gate,
                         dropped,
-                        payloads,
                         () -> submit(PendingWrite.NOTHING),
                         failure);
+        this.roomMaker = new RoomMaker(config, store, gauge, gate, failure);
         this.checkpoints =
                 new Checkpoints(
                         "flush-" + directory.getFileName(),
                         store,
+                        stamp,
                         payloads,
                         dropped,
                         sizes,
@@ -196,14 +200,19 @@ public final class RocksDevice implements ChunkDevice {
                                         new ChunkWriter(payloads, index, packed, sizes, places),
                                         records,
                                         covers,
-                                        compressedPools,
+                                        sizes,
+                                        new WriteAdmission(
+                                                payloads,
+                                                gauge,
+                                                checkpoints,
+                                                compressedPools,
+                                                withGap),
                                         gauge,
                                         roomMaker,
                                         dropped,
                                         checkpoints,
                                         failure,
-                                        gate,
-                                        withGap));
+                                        gate));
         this.former =
                 identity.mayHaveFormerBlocks()
                         ? new FormerBlocks(
@@ -238,20 +247,19 @@ public final class RocksDevice implements ChunkDevice {
                 : RequestQueue.asTheyCome();
     }
 
-    /** Until the store is open, empty parts of the file count, too. */
-    private long fileBytes(DiskFile file) {
+    /** Until the payload store is open, holes in its file count as used, and no page as free. */
+    private SpaceGauge.Usage usage(DiskFile file, ReserveFile reserve) {
         PayloadStore opened = payloads;
         try {
-            return opened == null ? file.pages() * PayloadStore.BLOCK_BYTES : opened.fileBytes();
+            return new SpaceGauge.Usage(
+                    store.fileBytes(),
+                    store.memtableBytes(),
+                    opened == null ? file.pages() * PayloadStore.BLOCK_BYTES : opened.fileBytes(),
+                    opened == null ? 0 : opened.freeBytes(),
+                    reserve.bytes());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    /** None while the device is opened: then nobody writes. */
-    private long freeInFiles() {
-        PayloadStore opened = payloads;
-        return opened == null ? 0 : opened.freeBytes();
     }
 
     private static int unitsMax() {
@@ -287,7 +295,7 @@ public final class RocksDevice implements ChunkDevice {
             if (!identity.hasBlocksFile()) {
                 identity = Upgrade.run(config, identity);
             }
-            return openStore(config, compressedPools, identity);
+            return openUsingReserve(config, compressedPools, identity);
         } catch (RocksDBException e) {
             throw RocksStore.explained(directory, e);
         } catch (WireFormatException | NoSuchFileException e) {
@@ -295,6 +303,9 @@ public final class RocksDevice implements ChunkDevice {
         } catch (IOException e) {
             if (e.getCause() instanceof RocksDBException cause) {
                 throw RocksStore.explained(directory, cause);
+            }
+            if (NoSpace.isCauseOf(e)) {
+                throw RocksStore.full(directory, e);
             }
             if (String.valueOf(e.getMessage()).contains(RocksStore.IO_ERROR)) {
                 throw DeviceException.broken(
@@ -311,8 +322,48 @@ public final class RocksDevice implements ChunkDevice {
         }
     }
 
-    private static RocksDevice openStore(
+    /** On a full file system, frees the little that RocksDB needs to open and tries again. */
+    private static RocksDevice openUsingReserve(
             DeviceConfig config, IntPredicate compressedPools, DeviceIdentity identity)
+            throws RocksDBException, IOException {
+        ReserveFile reserve = new ReserveFile(config);
+        boolean isLastAttempt = false;
+        while (true) {
+            try {
+                return openStore(config, compressedPools, identity, reserve);
+            } catch (RocksDBException | IOException e) {
+                if (isLastAttempt || !NoSpace.isCauseOf(e)) {
+                    throw e;
+                }
+            }
+            if (!reserve.releaseForOpen()) {
+                deleteDispensable(config.directory());
+                isLastAttempt = true;
+            }
+        }
+    }
+
+    /**
+     * Deletes files that RocksDB never reads, and the page map, which is rebuilt from the index.
+     */
+    private static void deleteDispensable(Path directory) throws IOException {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(
+                        directory.resolve(DeviceDirectory.DATABASE),
+                        "{LOG,LOG.old.*,OPTIONS-*,*.dbtmp,*.trash}")) {
+            for (Path file : files) {
+                Files.deleteIfExists(file);
+            }
+        }
+        Files.deleteIfExists(directory.resolve(DeviceDirectory.PAGES));
+        DeviceIdentity.forceDirectory(directory);
+    }
+
+    private static RocksDevice openStore(
+            DeviceConfig config,
+            IntPredicate compressedPools,
+            DeviceIdentity identity,
+            ReserveFile reserve)
             throws RocksDBException, IOException {
         Path database = config.directory().resolve(DeviceDirectory.DATABASE);
         RocksStore store = new RocksStore(config, database, false, Optional.empty());
@@ -322,7 +373,8 @@ public final class RocksDevice implements ChunkDevice {
                 DiskFile pages =
                         DiskFile.openOrCreate(config.directory().resolve(DeviceDirectory.PAGES));
                 try {
-                    return new RocksDevice(config, compressedPools, identity, store, file, pages);
+                    return new RocksDevice(
+                            config, compressedPools, identity, reserve, store, file, pages);
                 } catch (RocksDBException | IOException | RuntimeException | Error e) {
                     pages.close();
                     throw e;
@@ -634,14 +686,14 @@ public final class RocksDevice implements ChunkDevice {
         ReadThreads.joinUninterruptibly(writeThread);
         readThreads.close();
         checkpoints.close();
+        keeper.close();
         roomMaker.close();
         if (isClosed.compareAndSet(false, true)) {
             store.close();
-            try {
+            try (payloads) {
                 if (!failure.isSet()) {
                     payloads.end(dropped.isSwept(), sizes.encode());
                 }
-                payloads.close();
             } catch (IOException e) {
                 LOG.warn("closing the file of {} failed: {}", directory, e.toString());
             }

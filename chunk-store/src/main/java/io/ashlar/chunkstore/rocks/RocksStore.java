@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -23,10 +24,12 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Priority;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
@@ -43,8 +46,19 @@ public final class RocksStore implements AutoCloseable {
     /** More than the journal ever holds: {@link Checkpoints} says when memtables become files. */
     private static final long MEMTABLE_BYTES = 2L << 30;
 
-    /** One that is written to a file, one that fills meanwhile, and one to spare. */
-    private static final int MEMTABLES_MAX = 3;
+    /**
+     * Of memtables and level-0 files: RocksDB must not block writes when they pile up on a full
+     * file system, since deletions have to go on. The journal's size bounds the memtables.
+     */
+    private static final int NO_WRITE_STOP = 1 << 20;
+
+    /** Never reached; see {@link #limitCompactions}. */
+    private static final long SPACE_LIMIT = 1L << 61;
+
+    /** Preallocated, because RocksDB stops all writes when it cannot append to its MANIFEST. */
+    private static final long MANIFEST_STEP_BYTES_MAX = 4L << 20;
+
+    private static final long MANIFEST_STEP_BYTES_MIN = 16L << 10;
 
     /**
      * Values from here on lie in blob files, and are not copied about by compaction (ADR 0002): all
@@ -70,6 +84,10 @@ public final class RocksStore implements AutoCloseable {
     private final FlushOptions begun;
     private final PacedDeletion deletion;
     private final PacedWriting writing;
+    private final BackgroundErrors errors;
+
+    /** Of the flushes that lacked space, so many have been made up for. */
+    private long flushesRepeated;
 
     /**
      * Opens what is there, or with {@code create} makes it. What it was given last may be missing.
@@ -89,6 +107,7 @@ public final class RocksStore implements AutoCloseable {
             deletion = own(new PacedDeletion());
             writing = own(new PacedWriting(config.clock()));
             Cache cache = own(new LRUCache(config.blockCacheBytes()));
+            errors = own(new BackgroundErrors(directory));
             DBOptions options = own(options(config, create, former));
             List<ColumnFamilyDescriptor> descriptors =
                     List.of(
@@ -99,6 +118,7 @@ public final class RocksStore implements AutoCloseable {
                             family("places", familyOptions(cache)));
             db = own(RocksDB.open(options, directory.toString(), descriptors, families));
             families.forEach(this::own);
+            checkTableFiles();
         } catch (RocksDBException | RuntimeException | Error e) {
             close();
             throw e;
@@ -127,7 +147,13 @@ public final class RocksStore implements AutoCloseable {
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create || former.isPresent())
                 .setErrorIfExists(create)
-                .setParanoidChecks(true)
+                // With paranoid checks one ENOSPC stops RocksDB's writes, and the Java binding
+                // cannot
+                // resume them. BackgroundErrors and checkTableFiles do the checks instead.
+                .setParanoidChecks(create || former.isPresent())
+                // All column families on disk are of the same instant: see FlushStamp.
+                .setAtomicFlush(true)
+                .setManifestPreallocationSize(manifestStepBytes(config))
                 .setWalRecoveryMode(former.orElse(WALRecoveryMode.PointInTimeRecovery))
                 // An error is for good: what the kernel dropped after a failed fsync is gone.
                 .setMaxBgErrorResumeCount(0)
@@ -143,8 +169,29 @@ public final class RocksStore implements AutoCloseable {
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setMaxLogFileSize(4 << 20)
-                .setKeepLogFileNum(4);
+                .setLogger(errors);
+    }
+
+    private static long manifestStepBytes(DeviceConfig config) {
+        long free = config.directory().toFile().getUsableSpace();
+        return Math.clamp(free / 4, MANIFEST_STEP_BYTES_MIN, MANIFEST_STEP_BYTES_MAX);
+    }
+
+    /** Refuses a database that lacks a table file, or has one of the wrong size. */
+    private void checkTableFiles() throws RocksDBException {
+        db.disableFileDeletions(); // a compaction may have begun already
+        try {
+            for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
+                File file = new File(table.path(), table.fileName());
+                if (file.length() != table.size()) {
+                    throw new RocksDBException(
+                            file + " is missing or does not have " + table.size() + " bytes",
+                            new Status(Status.Code.Corruption, Status.SubCode.None, null));
+                }
+            }
+        } finally {
+            db.enableFileDeletions();
+        }
     }
 
     /** The largest blob file: of some there is always room for a second copy. */
@@ -181,7 +228,8 @@ public final class RocksStore implements AutoCloseable {
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
                 .setWriteBufferSize(MEMTABLE_BYTES)
-                .setMaxWriteBufferNumber(MEMTABLES_MAX);
+                .setMaxWriteBufferNumber(NO_WRITE_STOP)
+                .setLevel0StopWritesTrigger(NO_WRITE_STOP);
     }
 
     public RocksDB db() {
@@ -245,10 +293,42 @@ public final class RocksStore implements AutoCloseable {
      * @throws RocksDBException if it never will be
      */
     boolean isFlushed() throws RocksDBException {
-        if (db.getLongProperty("rocksdb.background-errors") > 0) {
-            throw new RocksDBException("a background error, as the file LOG says");
-        }
+        errors.check();
         return property("rocksdb.num-immutable-mem-table") == 0;
+    }
+
+    /**
+     * Whether a flush has failed for lack of space, and none has succeeded since. RocksDB keeps the
+     * memtables and goes on with reads and writes; {@link #beginFlush} tries again.
+     *
+     * @throws RocksDBException if a flush or compaction has failed for another reason
+     */
+    synchronized boolean isFlushStalled() throws RocksDBException {
+        long failed = errors.flushesWithoutSpace();
+        if (isFlushed()) {
+            flushesRepeated = failed;
+        }
+        return failed > flushesRepeated;
+    }
+
+    boolean isFlushRunning() throws RocksDBException {
+        return db.getLongProperty("rocksdb.num-running-flushes") > 0;
+    }
+
+    /**
+     * Lets compactions start only while their table files fit into so many bytes. RocksDB's space
+     * limit would fail flushes, too, so that limit stays out of reach and the headroom that only
+     * compactions must leave is set instead.
+     */
+    void limitCompactions(long freeBytes) {
+        SstFileManager files = deletion.files();
+        files.setCompactionBufferSize(SPACE_LIMIT - files.getTotalSize() - Math.max(0, freeBytes));
+        files.setMaxAllowedSpaceUsage(SPACE_LIMIT);
+    }
+
+    /** Wakes threads that wait for a flush or a compaction. Only {@link #close} may follow. */
+    void cancelBackgroundWork() {
+        db.cancelAllBackgroundWork(false);
     }
 
     /** Puts all that is in memory into files, and waits for it. */
@@ -290,7 +370,10 @@ public final class RocksStore implements AutoCloseable {
                             + ")",
                     e);
         }
-        if (code == Status.Code.Corruption) {
+        if (NoSpace.isReportedIn(said)) {
+            return full(directory, e);
+        }
+        if (code == Status.Code.Corruption || isManifestLost(said)) {
             return damaged(directory, e);
         }
         if (said.contains(IO_ERROR)) {
@@ -303,6 +386,23 @@ public final class RocksStore implements AutoCloseable {
                         + "; check that the disk is mounted, healthy, and writable by the user of"
                         + " this process ("
                         + said
+                        + ")",
+                e);
+    }
+
+    /** RocksDB reports these as wrong arguments or I/O errors. */
+    private static boolean isManifestLost(String said) {
+        return said.contains("Column family not found")
+                || said.contains("CURRENT: does not exist")
+                || (said.contains("/MANIFEST-") && said.contains("No such file or directory"));
+    }
+
+    static DeviceException full(Path directory, Exception e) {
+        return new DeviceException(
+                "the file system of "
+                        + directory
+                        + " is full; free some space on it and start again ("
+                        + e.getMessage()
                         + ")",
                 e);
     }

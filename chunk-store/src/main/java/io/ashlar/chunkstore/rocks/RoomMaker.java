@@ -1,6 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
-import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -14,17 +14,16 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that turns deletions into free space: pages of groups that were dropped, and what
- * {@link PackedBlocks} had. RocksDB drops deleted data when later writes make it compact; on a full
- * device there are none, and it would stay full whatever is deleted. Deletions come in crowds, so
- * it waits a moment and serves all of a group's at once. Each time costs a flush of what is in
- * memory, and hosts feel that: while there is plenty of room it waits until no deletion has come
- * for a while, since one group after the other is dropped when a node is emptied.
+ * The thread that turns deletions of {@link PackedBlocks} into free space. RocksDB drops deleted
+ * data when later writes make it compact; on a full device there are none, and it would stay full
+ * whatever is deleted. Deletions come in crowds, so it waits a moment and serves all of a group's
+ * at once. Each time costs a flush of what is in memory, and hosts feel that: while there is plenty
+ * of room it waits until no deletion has come for a while, since one group after the other is
+ * dropped when a node is emptied.
  *
  * <p>While writes are refused, or something was deleted and room is scarce, it also moves what
  * lives out of the oldest files, a few at a time ({@link GarbageLimit}), as long as that gives much
@@ -33,21 +32,11 @@ import org.slf4j.LoggerFactory;
 final class RoomMaker {
     private static final Logger LOG = LoggerFactory.getLogger(RoomMaker.class);
 
-    /** How often it looks. */
-    private static final long TICK_NANOS = 1_000_000_000L;
-
     /** For so many ticks nothing must have been deleted where there is room. */
     private static final int CALM_TICKS = 10;
 
     /** It waits no longer than this, whatever is deleted. */
     private static final int WAITING_TICKS_MAX = 60;
-
-    /**
-     * So many free pages stay in the file of payloads, in bytes, and as a part of what is taken.
-     */
-    private static final long KEPT_BYTES_MIN = 64L << 20;
-
-    private static final int KEPT_PART = 4;
 
     /** After it moved what lives and gained nothing, or found no room for that. */
     private static final int PAUSE_TICKS = 30;
@@ -55,18 +44,12 @@ final class RoomMaker {
     /** While writes are taken it moves what lives only if so much of the files is dead. */
     private static final int WORTH_PART = 10;
 
+    private final long tickNanos;
     private final RocksDB db;
     private final ColumnFamilyHandle family;
-    private final PacedDeletion deletion;
-    private final PacedWriting writing;
+    private final RocksStore store;
     private final SpaceGauge gauge;
     private final IndexGate gate;
-    private final DroppedGroups dropped;
-    private final PayloadStore payloads;
-
-    /** Has the write thread go once through its loop. */
-    private final Runnable nudge;
-
     private final Failure failure;
     private final GarbageLimit garbage;
     private final CompactRangeOptions options =
@@ -96,27 +79,25 @@ final class RoomMaker {
     private boolean isOwed;
 
     RoomMaker(
-            String name,
+            DeviceConfig config,
             RocksStore store,
-            long blobFileBytesMax,
             SpaceGauge gauge,
             IndexGate gate,
-            DroppedGroups dropped,
-            PayloadStore payloads,
-            Runnable nudge,
             Failure failure) {
-        this.payloads = payloads;
-        this.nudge = nudge;
+        this.tickNanos = config.tickNanos();
+        this.store = store;
         this.gate = gate;
-        this.dropped = dropped;
         this.db = store.db();
         this.family = store.dataFamily();
-        this.deletion = store.deletion();
-        this.writing = store.writing();
         this.gauge = gauge;
         this.failure = failure;
-        this.garbage = new GarbageLimit(db, family, blobFileBytesMax, gauge::freeBytes);
-        this.thread = Thread.ofPlatform().name(name).start(this::run);
+        this.garbage =
+                new GarbageLimit(
+                        db, family, RocksStore.blobFileBytes(config), gauge::indexFreeBytes);
+        this.thread =
+                Thread.ofPlatform()
+                        .name("compact-" + config.directory().getFileName())
+                        .start(this::run);
     }
 
     /** Compacts what the group has, soon. */
@@ -133,54 +114,37 @@ final class RoomMaker {
     private void run() {
         while (awaitTick()) {
             try {
-                dropped.sweep();
-                gauge.refresh();
-                releasePages();
-                writing.adjust(gauge.isScarce());
-                deletion.adjust(gauge.isScarce(), writing.bytesPerSecond());
+                if (pausedTicks > 0) {
+                    pausedTicks--;
+                }
                 garbage.adjust();
-                if (isTime()) {
-                    for (PgId pg : takeRequests()) {
-                        compact(Keys.group(pg), Keys.afterGroup(pg), options);
-                    }
-                    isOwed = true;
+                if (!store.isFlushStalled()) {
+                    compactRequested();
+                    moveWhatLives();
                 }
-                moveWhatLives();
-            } catch (RocksDBException e) {
-                if (!isClosed()) {
-                    onFailure(e);
+            } catch (RocksDBException | IOException | RuntimeException e) {
+                if (NoSpace.isCauseOf(e)) {
+                    LOG.debug("no space for a compaction; will retry: {}", e.getMessage());
+                } else if (!isClosed()) {
+                    failure.set("compacting failed: " + e, e);
                 }
-            } catch (IOException | RuntimeException e) {
-                failure.set("asking for the free space failed: " + e, e);
             }
         }
     }
 
-    /** Who lacks room to make room may have it later: the data is as good as before. */
-    private void onFailure(RocksDBException e) {
-        if (lacksRoom(e.getStatus())) {
-            LOG.warn("no room for making room; tries again in a while: {}", e.getMessage());
-            pausedTicks = PAUSE_TICKS;
-        } else {
-            failure.set("compacting failed: " + e, e);
+    private void compactRequested() throws RocksDBException, IOException {
+        if (!isTime()) {
+            return;
         }
-    }
-
-    /** RocksDB's "compaction too large" has a code that its Java part does not know. */
-    private static boolean lacksRoom(@Nullable Status status) {
-        return status != null
-                && (status.getSubCode() == Status.SubCode.NoSpace
-                        || status.getCode() == Status.Code.Undefined);
-    }
-
-    /** What payloads do not need any more becomes room for others on the disk, at a pace. */
-    private void releasePages() throws IOException {
-        payloads.release();
-        long kept =
-                gauge.isScarce() ? 0 : Math.max(KEPT_BYTES_MIN, payloads.usedBytes() / KEPT_PART);
-        if (payloads.freeBytes() > kept) {
-            payloads.requestRelease(kept);
-            nudge.run();
+        List<PgId> groups = takeRequests();
+        isOwed = true;
+        for (int i = 0; i < groups.size(); i++) {
+            try {
+                compact(Keys.group(groups.get(i)), Keys.afterGroup(groups.get(i)), options);
+            } catch (RocksDBException e) {
+                groups.subList(i, groups.size()).forEach(this::request);
+                throw e;
+            }
         }
     }
 
@@ -194,7 +158,6 @@ final class RoomMaker {
 
     private void moveWhatLives() throws RocksDBException, IOException {
         if (pausedTicks > 0) {
-            pausedTicks--;
             return;
         }
         boolean isShort = !gauge.space().writable();
@@ -204,12 +167,13 @@ final class RoomMaker {
         }
         long before = garbage.garbageBytes();
         boolean isWorthIt = before > (isShort ? 0 : garbage.blobBytes() / WORTH_PART);
+        pausedTicks = PAUSE_TICKS; // unless it succeeds and gains something
         if (isWorthIt) {
             compact(null, null, moving);
         }
         isOwed &= isWorthIt;
-        if (garbage.garbageBytes() >= before) {
-            pausedTicks = PAUSE_TICKS;
+        if (garbage.garbageBytes() < before) {
+            pausedTicks = 0;
         }
     }
 
@@ -238,7 +202,7 @@ final class RoomMaker {
     private boolean awaitTick() {
         lock.lock();
         try {
-            long left = TICK_NANOS;
+            long left = tickNanos;
             while (left > 0 && !closed) {
                 left = changed.awaitNanos(left);
             }
@@ -284,7 +248,7 @@ final class RoomMaker {
         }
         options.setCanceled(true);
         moving.setCanceled(true);
-        dropped.close();
+        store.cancelBackgroundWork();
         ReadThreads.joinUninterruptibly(thread);
         options.close();
         moving.close();

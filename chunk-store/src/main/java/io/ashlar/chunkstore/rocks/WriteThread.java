@@ -5,14 +5,13 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.chunkstore.rocks.WriteAdmission.Decision;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.IntPredicate;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 import org.slf4j.Logger;
@@ -40,16 +39,14 @@ final class WriteThread implements Runnable {
     private final ChunkWriter chunks;
     private final GroupRecords records;
     private final Covers covers;
-    private final IntPredicate compressedPools;
+    private final PoolSizes sizes;
+    private final WriteAdmission admission;
     private final SpaceGauge gauge;
     private final RoomMaker roomMaker;
     private final DroppedGroups dropped;
     private final Checkpoints checkpoints;
     private final Failure failure;
     private final IndexGate gate;
-
-    /** Groups of which an entry was refused: later ones are, too. */
-    private final Set<PgId> withGap;
 
     private final List<WriteResult> results = new ArrayList<>();
     private long cachedBytes;
@@ -62,14 +59,14 @@ final class WriteThread implements Runnable {
             ChunkWriter chunks,
             GroupRecords records,
             Covers covers,
-            IntPredicate compressedPools,
+            PoolSizes sizes,
+            WriteAdmission admission,
             SpaceGauge gauge,
             RoomMaker roomMaker,
             DroppedGroups dropped,
             Checkpoints checkpoints,
             Failure failure,
-            IndexGate gate,
-            Set<PgId> withGap) {
+            IndexGate gate) {
         this.queue = queue;
         this.store = store;
         this.payloads = payloads;
@@ -77,14 +74,14 @@ final class WriteThread implements Runnable {
         this.chunks = chunks;
         this.records = records;
         this.covers = covers;
-        this.compressedPools = compressedPools;
+        this.sizes = sizes;
+        this.admission = admission;
         this.gauge = gauge;
         this.roomMaker = roomMaker;
         this.dropped = dropped;
         this.checkpoints = checkpoints;
         this.failure = failure;
         this.gate = gate;
-        this.withGap = withGap;
     }
 
     @Override
@@ -121,13 +118,16 @@ final class WriteThread implements Runnable {
                 covers.begin();
                 chunks.begin();
                 payloads.begin();
-                boolean isAlone = group.getFirst().isAlone();
-                do {
-                    results.add(add(batch, group.get(results.size())));
-                } while (!isAlone
-                        && results.size() < group.size()
-                        && !group.get(results.size()).isAlone()
-                        && hasRoomForMore(batch));
+                for (PendingWrite write : group) {
+                    boolean fits =
+                            results.isEmpty()
+                                    || (!group.getFirst().isAlone()
+                                            && !write.isAlone()
+                                            && hasRoomForMore(batch));
+                    if (!fits || !add(batch, write)) {
+                        break;
+                    }
+                }
                 List<PendingWrite> added = group.subList(0, results.size());
                 chunks.finish(batch);
                 if (!batch.isEmpty()) {
@@ -149,8 +149,11 @@ final class WriteThread implements Runnable {
     }
 
     private void write(Batch batch, List<PendingWrite> group) throws RocksDBException, IOException {
+        sizes.addTo(batch, store.defaultFamily());
         byte[] contents = batch.contents();
-        checkpoints.awaitRoom(contents.length);
+        if (!checkpoints.awaitRoom(contents.length)) {
+            throw new IOException("a commit is larger than the journal space it was admitted for");
+        }
         boolean isDrop = group.getFirst().drops();
         Snapshot former = isDrop ? store.db().getSnapshot() : null;
         if (isDrop) {
@@ -213,46 +216,44 @@ final class WriteThread implements Runnable {
         }
     }
 
-    private WriteResult add(Batch batch, PendingWrite write) throws RocksDBException, IOException {
+    /** Adds the write and its result to the commit; false if it has to wait for the next one. */
+    private boolean add(Batch batch, PendingWrite write) throws RocksDBException, IOException {
         FormerBlocks.Piece piece = write.piece();
+        if (piece == null && write.ops().isEmpty()) {
+            results.add(WriteResult.DURABLE);
+            return true;
+        }
+        Decision decision =
+                admission.decide(write, results.isEmpty(), batch.bytes() + chunks.bytes());
+        if (decision == Decision.NEXT_COMMIT) {
+            return false;
+        }
+        if (decision == Decision.REFUSE) {
+            results.add(WriteResult.OUT_OF_SPACE);
+            return true;
+        }
         if (piece != null) {
-            if (!gauge.admits(write.bytes(), false) || !payloads.ensure(write.blocks())) {
-                return WriteResult.OUT_OF_SPACE;
-            }
             for (BlockIndex.Key unit : piece.units()) {
                 chunks.moveFormer(batch, unit);
             }
             FormerBlocks.note(batch, store.defaultFamily(), piece.after());
-            return WriteResult.DURABLE;
-        }
-        if (write.ops().isEmpty()) {
-            return WriteResult.DURABLE;
-        }
-        PgId pg = write.ops().getFirst().pg();
-        boolean hasGap = write.appends() && withGap.contains(pg);
-        // Who fills a device is refused earlier, by the group's primary. What still comes is on its
-        // way already, or makes members equal after a restart: without it no group of a full
-        // cluster would serve again, not even to have something deleted.
-        boolean isNeeded = write.frees() || write.appends();
-        if (hasGap || !gauge.admits(write.bytes(), isNeeded) || !payloads.ensure(write.blocks())) {
-            if (write.appends()) {
-                withGap.add(pg);
-            }
-            return WriteResult.OUT_OF_SPACE;
         }
         for (StoreOp op : write.ops()) {
-            add(batch, op);
+            add(batch, op, decision == Decision.ACCEPT_COMPRESSED);
         }
-        return WriteResult.DURABLE;
+        results.add(WriteResult.DURABLE);
+        return true;
     }
 
-    private void add(Batch batch, StoreOp op) throws RocksDBException, IOException {
+    private void add(Batch batch, StoreOp op, boolean mayCompress)
+            throws RocksDBException, IOException {
         switch (op) {
             case StoreOp.Append(var pg, var entry, var blocks) -> {
                 records.append(batch, pg, entry);
-                apply(batch, pg, entry, blocks);
+                apply(batch, pg, entry, blocks, mayCompress);
             }
-            case StoreOp.Copy(var pg, var range, var blocks) -> put(batch, pg, range, blocks);
+            case StoreOp.Copy(var pg, var range, var blocks) ->
+                    put(batch, pg, range, blocks, mayCompress);
             case StoreOp.Lose(var pg, var range) -> {
                 chunks.lose(batch, pg, range);
                 covers.set(batch, pg, range, true);
@@ -267,24 +268,21 @@ final class WriteThread implements Runnable {
                 chunks.drop(batch, pg);
                 records.drop(batch, pg);
                 covers.drop(pg);
-                withGap.remove(pg);
             }
         }
     }
 
-    private void put(Batch batch, PgId pg, BlockRange range, Blocks blocks)
+    private void put(Batch batch, PgId pg, BlockRange range, Blocks blocks, boolean mayCompress)
             throws RocksDBException, IOException {
-        // What is compressed goes through the journal, where a large write has no room.
-        boolean isCompressed = compressedPools.test(pg.pool()) && hasRoomForMore(batch);
-        chunks.put(batch, pg, range, blocks, isCompressed);
+        chunks.put(batch, pg, range, blocks, mayCompress);
         covers.put(batch, pg, range, blocks);
     }
 
-    private void apply(Batch batch, PgId pg, LogEntry entry, Blocks blocks)
+    private void apply(Batch batch, PgId pg, LogEntry entry, Blocks blocks, boolean mayCompress)
             throws RocksDBException, IOException {
         BlockRange range = entry.range();
         switch (entry.kind()) {
-            case WRITE -> put(batch, pg, range, blocks);
+            case WRITE -> put(batch, pg, range, blocks, mayCompress);
             case TRIM -> {
                 chunks.trim(batch, pg, range);
                 covers.set(batch, pg, range, false);

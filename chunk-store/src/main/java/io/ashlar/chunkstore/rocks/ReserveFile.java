@@ -1,0 +1,53 @@
+package io.ashlar.chunkstore.rocks;
+
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.PreallocatedFile;
+import java.io.IOException;
+
+/**
+ * The part of a device's reserve that is held in a {@link PreallocatedFile}. It is truncated when
+ * RocksDB needs space to open or to flush on a full file system, and grows back when there is room.
+ * One thread changes it; any may ask for its size.
+ */
+final class ReserveFile {
+    static final String FILE = "reserve";
+
+    private static final int RESERVE_PART = 4;
+
+    /** Enough for the memtables of a full journal. */
+    private static final long BYTES_MAX = 128L << 20;
+
+    /** Released for each attempt to open RocksDB, which writes a MANIFEST and an OPTIONS file. */
+    private static final long OPEN_BYTES = 1L << 20;
+
+    /** Flushes leave this much, or half of a smaller file, for later starts. */
+    private static final long KEPT_FOR_OPEN_BYTES = 16L << 20;
+
+    private final PreallocatedFile file;
+    private final long target;
+
+    ReserveFile(DeviceConfig config) throws IOException {
+        this.file = new PreallocatedFile(config.directory().resolve(FILE));
+        this.target = Math.min(config.reserveBytes() / RESERVE_PART, BYTES_MAX);
+    }
+
+    long bytes() {
+        return file.bytes();
+    }
+
+    /** Grows towards its full size by at most {@code availableBytes}. */
+    void refill(long availableBytes) throws IOException {
+        file.growTo(Math.min(target, bytes() + availableBytes));
+    }
+
+    /** Releases enough to open RocksDB once; false if nothing is left. */
+    boolean releaseForOpen() throws IOException {
+        return file.shrinkTo(Math.max(0, bytes() - OPEN_BYTES));
+    }
+
+    /** Releases up to {@code wantedBytes} for a flush; false if nothing can be spared. */
+    boolean releaseForFlush(long wantedBytes) throws IOException {
+        long kept = Math.min(KEPT_FOR_OPEN_BYTES, target / 2);
+        return file.shrinkTo(Math.max(kept, bytes() - wantedBytes));
+    }
+}

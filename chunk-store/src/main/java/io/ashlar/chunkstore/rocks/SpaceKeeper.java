@@ -1,0 +1,155 @@
+package io.ashlar.chunkstore.rocks;
+
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.journal.PayloadStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that looks after a device's free space at each tick. It frees the pages of dropped
+ * groups, returns empty regions to the file system, limits RocksDB to the space there is, and
+ * retries a flush that failed for lack of space. It never waits for a flush or a compaction, which
+ * may depend on the space that it frees.
+ */
+final class SpaceKeeper {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
+
+    /** So many free pages stay in the payload file, in bytes, and as a part of what is taken. */
+    private static final long KEPT_BYTES_MIN = 64L << 20;
+
+    private static final int KEPT_PART = 4;
+
+    /** A flush that is bound to fail takes all free space for a moment, so it is tried rarely. */
+    private static final int BLIND_RETRY_TICKS = 10;
+
+    private final Path directory;
+    private final long tickNanos;
+    private final RocksStore store;
+    private final PayloadStore payloads;
+    private final SpaceGauge gauge;
+    private final ReserveFile reserve;
+    private final IndexGate gate;
+    private final DroppedGroups dropped;
+
+    /** Has the write thread go once through its loop. */
+    private final Runnable nudge;
+
+    private final Failure failure;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+
+    // ---- the thread's own
+
+    private boolean wasStalled;
+    private int ticksSinceRetry;
+    private long freeAtRetry;
+
+    SpaceKeeper(
+            DeviceConfig config,
+            RocksStore store,
+            PayloadStore payloads,
+            SpaceGauge gauge,
+            ReserveFile reserve,
+            IndexGate gate,
+            DroppedGroups dropped,
+            Runnable nudge,
+            Failure failure) {
+        this.directory = config.directory();
+        this.tickNanos = config.tickNanos();
+        this.store = store;
+        this.payloads = payloads;
+        this.gauge = gauge;
+        this.reserve = reserve;
+        this.gate = gate;
+        this.dropped = dropped;
+        this.nudge = nudge;
+        this.failure = failure;
+        this.thread = Thread.ofPlatform().name("space-" + directory.getFileName()).start(this::run);
+    }
+
+    private void run() {
+        while (awaitTick()) {
+            try {
+                tick();
+            } catch (RocksDBException | IOException | RuntimeException e) {
+                if (NoSpace.isCauseOf(e)) {
+                    LOG.debug("no space on {}; will retry: {}", directory, e.toString());
+                } else if (closed.getCount() > 0) {
+                    failure.set("managing the free space failed: " + e, e);
+                }
+            }
+        }
+    }
+
+    private boolean awaitTick() {
+        try {
+            return !closed.await(tickNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            return false; // nobody interrupts this thread but to end it
+        }
+    }
+
+    private void tick() throws RocksDBException, IOException {
+        dropped.sweep();
+        gauge.refresh();
+        releasePages();
+        store.writing().adjust(gauge.isScarce());
+        store.deletion().adjust(gauge.isScarce(), store.writing().bytesPerSecond());
+        store.limitCompactions(gauge.diskFreeBytes());
+        boolean isStalled = store.isFlushStalled();
+        gauge.setIndexStalled(isStalled);
+        if (isStalled != wasStalled) {
+            onStallChanged(isStalled);
+        }
+        if (isStalled) {
+            retryFlush();
+        } else {
+            reserve.refill(gauge.growableBytes());
+        }
+    }
+
+    private void releasePages() throws IOException {
+        payloads.release();
+        long plenty = Math.max(KEPT_BYTES_MIN, payloads.usedBytes() / KEPT_PART);
+        long kept = gauge.spareBytes() + (gauge.isScarce() ? 0 : plenty);
+        if (payloads.freeBytes() > kept) {
+            payloads.requestRelease(kept);
+            nudge.run();
+        }
+    }
+
+    private void onStallChanged(boolean isStalled) {
+        if (isStalled) {
+            LOG.warn("no space for the index of {}; writes are refused until there is", directory);
+        } else {
+            LOG.info("the index of {} has been written", directory);
+        }
+        wasStalled = isStalled;
+        freeAtRetry = -1;
+    }
+
+    private void retryFlush() throws RocksDBException, IOException {
+        if (store.isFlushRunning() || failure.isSet()) {
+            return;
+        }
+        long free = gauge.space().fileSystem().freeBytes();
+        long missing = -gauge.diskFreeBytes();
+        boolean hasMoreSpace = reserve.releaseForFlush(missing) || free > freeAtRetry;
+        if (hasMoreSpace || ++ticksSinceRetry >= BLIND_RETRY_TICKS) {
+            ticksSinceRetry = 0;
+            freeAtRetry = free;
+            gate.whileForced(store::beginFlush);
+        }
+    }
+
+    void close() {
+        closed.countDown();
+        dropped.close();
+        ReadThreads.joinUninterruptibly(thread);
+    }
+}

@@ -1,0 +1,114 @@
+package io.ashlar.chunkstore.rocks;
+
+import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.common.PgId;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Decides whether there is space for a write, before anything of it is done. Owned by the write
+ * thread.
+ *
+ * <ul>
+ *   <li>Writes without contents (trims, drops, log and state changes) need only room in the
+ *       journal, which is preallocated. So deletions work on a full file system.
+ *   <li>Log entries with contents also need pages. Primaries stop sending them when the device is
+ *       not writable; what still arrives was in flight or reconciles a group, and refusing it would
+ *       take the replica out of service.
+ *   <li>Copies must also leave the reserve and the spare pages untouched.
+ * </ul>
+ */
+final class WriteAdmission {
+    enum Decision {
+        ACCEPT,
+        ACCEPT_COMPRESSED,
+        /** The journal has no room for it beside the writes that the commit has already. */
+        NEXT_COMMIT,
+        REFUSE
+    }
+
+    /** Writes with contents leave this part of the largest journal record's size to deletions. */
+    private static final int CONTENTS_HEADROOM_PART = 4;
+
+    /** Other writes leave this part to group drops, which free the most. */
+    private static final int HEADROOM_PART = 32;
+
+    private final PayloadStore payloads;
+    private final SpaceGauge gauge;
+    private final Checkpoints checkpoints;
+    private final IntPredicate compressedPools;
+
+    /** Groups of which a log entry was refused: later ones are, too, so that no log has a gap. */
+    private final Set<PgId> withGap;
+
+    WriteAdmission(
+            PayloadStore payloads,
+            SpaceGauge gauge,
+            Checkpoints checkpoints,
+            IntPredicate compressedPools,
+            Set<PgId> withGap) {
+        this.payloads = payloads;
+        this.gauge = gauge;
+        this.checkpoints = checkpoints;
+        this.compressedPools = compressedPools;
+        this.withGap = withGap;
+    }
+
+    /**
+     * May wait for a checkpoint if the write is the first of its commit.
+     *
+     * @param commitBytes what the index batch will hold of the commit's earlier writes
+     */
+    Decision decide(PendingWrite write, boolean isFirst, int commitBytes)
+            throws RocksDBException, IOException {
+        PgId pg = write.group();
+        if (write.appends() && withGap.contains(pg)) {
+            return Decision.REFUSE;
+        }
+        boolean isCompressed =
+                pg != null
+                        && !write.frees()
+                        && compressedPools.test(pg.pool())
+                        && gauge.hasRoomForCompressed(write.bytes());
+        int journalBytes = journalBytes(write, isCompressed, commitBytes);
+        if (!isFirst && !payloads.fits(journalBytes)) {
+            return Decision.NEXT_COMMIT;
+        }
+        if (!checkpoints.awaitRoom(journalBytes) || !(write.frees() || hasPagesFor(write))) {
+            if (pg != null && write.appends()) {
+                withGap.add(pg);
+            }
+            return Decision.REFUSE;
+        }
+        if (write.drops()) {
+            withGap.remove(pg);
+        }
+        gauge.onAccepted(write.bytes(), isCompressed);
+        return isCompressed ? Decision.ACCEPT_COMPRESSED : Decision.ACCEPT;
+    }
+
+    private int journalBytes(PendingWrite write, boolean isCompressed, int commitBytes) {
+        int recordMax = payloads.recordBytesMax();
+        int headroom = recordMax / (write.frees() ? HEADROOM_PART : CONTENTS_HEADROOM_PART);
+        long bytes = commitBytes + write.indexBytesMax() + (isCompressed ? write.bytes() : 0);
+        bytes += write.drops() ? 0 : headroom;
+        return (int) Math.min(bytes, recordMax - payloads.recordBytes());
+    }
+
+    private boolean hasPagesFor(PendingWrite write) throws IOException {
+        if (!write.appends() && !gauge.hasRoomFor(write.bytes())) {
+            return false;
+        }
+        int withSpare = write.blocks() + (int) (gauge.spareBytes() / PayloadStore.BLOCK_BYTES);
+        if (payloads.freeBytes() < (long) withSpare * PayloadStore.BLOCK_BYTES
+                && !payloads.ensure(withSpare)) {
+            gauge.refresh(); // so that primaries learn at once that the device is full
+            if (!write.appends()) {
+                return false;
+            }
+        }
+        return payloads.ensure(write.blocks());
+    }
+}
