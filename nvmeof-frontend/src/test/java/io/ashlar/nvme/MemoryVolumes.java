@@ -45,6 +45,10 @@ final class MemoryVolumes implements VolumeService {
 
     private record Told(Shard shard, Consumer<AssociationEvent> listener) {}
 
+    /** An I/O queue, and the shard on which its proof may be used. */
+    record Opened(Shard shard, ConnectionProof.OutOfBand proof) {}
+
+    final List<Opened> connections = new CopyOnWriteArrayList<>();
     final Map<VolumeId, byte[]> contents = new ConcurrentHashMap<>();
     final List<AssociationId> associated = new CopyOnWriteArrayList<>();
     private final SortedMap<Integer, VolumeInfo> volumes = new TreeMap<>();
@@ -180,6 +184,7 @@ final class MemoryVolumes implements VolumeService {
 
         @Override
         public HostConnection openConnection(ConnectionProof proof) {
+            connections.add(new Opened(shard, (ConnectionProof.OutOfBand) proof));
             return new MemoryConnection();
         }
 

@@ -20,6 +20,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +116,40 @@ class NvmeTargetTest {
                 assertThat(queue.compare(nsid, 3, blocks, data).code()).isEqualTo(0x285);
             }
         }
+    }
+
+    /** Protects newer data from delayed writes: only a host that got the event answers a ping. */
+    @ParameterizedTest
+    @CsvSource({"1", "3"})
+    void anEventPingsTheHost(int requests) throws Exception {
+        try (HostQueue admin = admin(false, false);
+                HostQueue queue = io(admin, false, false)) {
+            MemoryVolumes.Opened opened = volumes.connections.getFirst();
+            assertThat(canPing(opened)).isFalse();
+            admin.command(HostQueue.entry(0x09, 0).putInt(40, 0x0B).putInt(44, 1 << 11), NONE, 0);
+            for (int i = 0; i < requests; i++) {
+                admin.submit(HostQueue.entry(0x0C, 0), NONE, 0);
+            }
+            admin.property(0x1C, false);
+            assertThat(canPing(opened)).isTrue();
+            for (int round = 0; round < 2; round++) { // the second while the notice is masked
+                CompletableFuture<Void> answered = new CompletableFuture<>();
+                opened.shard()
+                        .execute(() -> opened.proof().ping().accept(() -> answered.complete(null)));
+                assertThat(admin.receive().header().getInt(8)).isEqualTo(0x0C_03_02);
+                admin.command(HostQueue.entry(0x18, 0), NONE, 0);
+                assertThat(answered).as("a keep-alive is no answer").isNotDone();
+                admin.submit(HostQueue.entry(0x0C, 0), NONE, 0);
+                answered.get(10, TimeUnit.SECONDS);
+            }
+            admin.configure(0);
+            assertThat(canPing(opened)).as("after a reset").isFalse();
+        }
+    }
+
+    private static boolean canPing(MemoryVolumes.Opened opened) {
+        return CompletableFuture.supplyAsync(opened.proof().canPing()::getAsBoolean, opened.shard())
+                .join();
     }
 
     /** Protects thin volumes: both ways to zero a range, of which one is longer than transfers. */

@@ -291,6 +291,8 @@ public enum Scenario {
                     .with(late(drawn.log()))),
     /** Hosts that take another path soon, and stalls of everything between them and the disks. */
     IMPATIENT_HOSTS(drawn -> impatient(drawn, HostStyle.NVME)),
+    /** The same as Linux, which answers pings on the admin queue. */
+    IMPATIENT_LINUX(drawn -> impatient(drawn, HostStyle.NVME_WITH_EVENTS)),
     /** The same over iSCSI. */
     IMPATIENT_MULTIPATH(drawn -> impatient(drawn, HostStyle.MULTIPATH)),
     /** The same through the sessions that ship. */

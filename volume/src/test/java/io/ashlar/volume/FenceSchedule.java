@@ -27,7 +27,7 @@ final class FenceSchedule {
     enum Kind {
         /** Leaves bytes in its send buffer when it gives a path up; answers pings while alive. */
         ISCSI,
-        /** Drops its send buffer when it gives a path up; has no ping. */
+        /** Drops its send buffer when it gives a path up, but not what has left it; has no ping. */
         NVME,
         /** One host of each kind. */
         BOTH
@@ -103,7 +103,7 @@ final class FenceSchedule {
         }
 
         void arrive(Bytes bytes) {
-            if (isClosedByTarget || (!answersPings(host) && !isAlive)) {
+            if (isClosedByTarget || (!answersPings(host) && !isAlive && world.chance(0.5))) {
                 return;
             }
             if (bytes instanceof Bytes.Command(Op op)) {
@@ -226,7 +226,10 @@ final class FenceSchedule {
                                         given.openConnection(
                                                 answersPings(host)
                                                         ? new ConnectionProof.Pings(this::ping)
-                                                        : new ConnectionProof.Tickets(this::look));
+                                                        : new ConnectionProof.OutOfBand(
+                                                                () -> false,
+                                                                this::ping,
+                                                                this::look));
                                 answer(this::onLoggedIn);
                                 probe();
                             });

@@ -68,18 +68,18 @@ class FenceScheduleTest {
      */
     static Stream<Arguments> mutants() {
         return Stream.of(
-                Arguments.of(Rule.INSTALL, Kind.NVME, 428L),
-                Arguments.of(Rule.TICK_EPOCH, Kind.NVME, 126L),
-                Arguments.of(Rule.TICK_SWITCH, Kind.NVME, 4L),
+                Arguments.of(Rule.INSTALL, Kind.NVME, 687L),
+                Arguments.of(Rule.TICK_EPOCH, Kind.NVME, 41L),
+                Arguments.of(Rule.TICK_SWITCH, Kind.NVME, 33L),
                 Arguments.of(Rule.TICK_EMPTY, Kind.NVME, 3L),
                 Arguments.of(Rule.PING, Kind.ISCSI, 40L),
-                Arguments.of(Rule.DRAIN, Kind.NVME, 31L),
-                Arguments.of(Rule.ABORT_MARK, Kind.NVME, 175L),
+                Arguments.of(Rule.DRAIN, Kind.NVME, 1L),
+                Arguments.of(Rule.ABORT_MARK, Kind.NVME, 11L),
                 Arguments.of(Rule.ABORT_WAITS, Kind.NVME, 1L),
-                Arguments.of(Rule.NO_RESUBMIT, Kind.NVME, 5L),
-                Arguments.of(Rule.HAND_OVER_ORDER, Kind.NVME, 24L),
-                Arguments.of(Rule.HAND_OVER_AGE, Kind.NVME, 91L),
-                Arguments.of(Rule.FORWARD_STAMP, Kind.NVME, 24L));
+                Arguments.of(Rule.NO_RESUBMIT, Kind.NVME, 1L),
+                Arguments.of(Rule.HAND_OVER_ORDER, Kind.NVME, 30L),
+                Arguments.of(Rule.HAND_OVER_AGE, Kind.NVME, 55L),
+                Arguments.of(Rule.FORWARD_STAMP, Kind.NVME, 419L));
     }
 
     /** The schedules are good enough to notice that a rule is missing. */

@@ -255,7 +255,8 @@ class FencingTest {
         assertThat(a.await(a.send(write(2), stamp)).error()).isEqualTo(IoError.FENCED);
         assertThat(value()).isEqualTo(3);
         other.await(other.send(Front.write(volume, 8192, 4096, 9)));
-        // With the refusal came a ticket of now, so what the host sends again is taken at once.
+        // A fresh ticket is not enough. The host's retry shows that it got the refusal.
+        assertThat(a.await(a.send(write(4))).error()).isEqualTo(IoError.FENCED);
         assertThat(a.await(a.send(write(4))).result).isEqualTo(IoResult.DONE);
         assertThat(value()).isEqualTo(4);
         assertThat(a.pinged).isZero();

@@ -39,6 +39,9 @@ final class Front {
     /** Whether the host answers pings at once. */
     boolean isAnswering = true;
 
+    /** Over NVMe: whether the host asks for asynchronous events, which serve as pings. */
+    boolean hasEvents;
+
     /** How long it takes to answer one. */
     long pingNanos;
 
@@ -80,7 +83,10 @@ final class Front {
                                     given.openConnection(
                                             answersPings
                                                     ? new ConnectionProof.Pings(this::ping)
-                                                    : new ConnectionProof.Tickets(this::look));
+                                                    : new ConnectionProof.OutOfBand(
+                                                            () -> hasEvents,
+                                                            this::ping,
+                                                            this::look));
                             events.add("associated");
                         });
     }
@@ -94,7 +100,11 @@ final class Front {
 
     /** The same over NVMe, where there are no pings. */
     static Front connect(FakeWorld world, int node, String host) {
-        Front front = new Front(world, node, host, host + ",0x" + node, false);
+        return connect(world, node, host, node);
+    }
+
+    static Front connect(FakeWorld world, int node, String host, int controller) {
+        Front front = new Front(world, node, host, host + ",0x" + controller, false);
         world.runUntil(() -> front.association != null);
         return front;
     }

@@ -3,6 +3,7 @@ package io.ashlar.nvme.controller;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.command.Status;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -10,9 +11,15 @@ import java.util.Set;
 /**
  * Asynchronous events, base specification section 5.2: a host leaves requests, and each is answered
  * by one event. An event is told once, until the host has read the log page that it names.
+ *
+ * <p>An event also serves as a ping (ADR 28): a host that still uses the controller replaces the
+ * request that the event has completed.
  */
 final class AsyncEvents {
     private static final int NOTICE = 2;
+
+    /** A host that leaves a ping unanswered for so long is not pinged until it answers. */
+    private static final int PING_SECONDS_MAX = 3;
 
     /** What a host is told of. */
     enum Kind {
@@ -36,6 +43,15 @@ final class AsyncEvents {
     private final Set<Kind> told = EnumSet.noneOf(Kind.class);
     private int configuration;
 
+    /** The most requests that the host has had here at once. */
+    private int requestsPeak;
+
+    /** Pings that wait for a request, or for the answer to the one before. */
+    private final List<Runnable> unsent = new ArrayList<>();
+
+    private final List<Runnable> unanswered = new ArrayList<>();
+    private int unansweredSeconds;
+
     /** What the host wants to hear of, as it set it. */
     int configuration() {
         return configuration;
@@ -52,8 +68,53 @@ final class AsyncEvents {
             command.fail(Status.EVENT_LIMIT_EXCEEDED);
         } else {
             requests.add(command);
+            // With fewer than the peak, this request may replace one of before the ping.
+            if (requests.size() >= requestsPeak) {
+                requestsPeak = requests.size();
+                onPingAnswered();
+            }
             tell();
         }
+    }
+
+    /** A controller reset ends the requests without a completion, and restores the defaults. */
+    void reset() {
+        requests.forEach(Command::abandon);
+        requests.clear();
+        pending.clear();
+        told.clear();
+        unsent.clear();
+        unanswered.clear();
+        configuration = 0;
+        requestsPeak = 0;
+        unansweredSeconds = 0;
+    }
+
+    /** Whether the host asks for ANA change notices, and replaces its requests. */
+    boolean canPing() {
+        return requestsPeak > 0 && isEnabled(Kind.ANA) && unansweredSeconds < PING_SECONDS_MAX;
+    }
+
+    /** Runs {@code answered} when the host has reacted to an event that is sent after this call. */
+    void ping(Runnable answered) {
+        if (canPing()) {
+            unsent.add(answered);
+            tell();
+        }
+    }
+
+    /** A second has passed. */
+    void onTick() {
+        if (!unsent.isEmpty() || !unanswered.isEmpty()) {
+            unansweredSeconds++;
+        }
+    }
+
+    private void onPingAnswered() {
+        List<Runnable> answered = List.copyOf(unanswered);
+        unanswered.clear();
+        unansweredSeconds = 0;
+        answered.forEach(Runnable::run);
     }
 
     void raise(Kind kind) {
@@ -68,14 +129,30 @@ final class AsyncEvents {
 
     private void tell() {
         for (Kind kind : List.copyOf(pending)) {
-            if ((configuration & 1 << kind.bit) == 0) {
+            if (!isEnabled(kind)) {
                 pending.remove(kind);
             } else if (!told.contains(kind) && !requests.isEmpty()) {
-                pending.remove(kind);
-                told.add(kind);
-                requests.remove()
-                        .succeed(NOTICE | (long) kind.information << 8 | (long) kind.page << 16);
+                send(kind);
             }
         }
+        // Also while the event is masked: a host without multipathing never reads the ANA log.
+        if (!unsent.isEmpty()
+                && unanswered.isEmpty()
+                && !requests.isEmpty()
+                && isEnabled(Kind.ANA)) {
+            unanswered.addAll(unsent);
+            unsent.clear();
+            send(Kind.ANA);
+        }
+    }
+
+    private boolean isEnabled(Kind kind) {
+        return (configuration & 1 << kind.bit) != 0;
+    }
+
+    private void send(Kind kind) {
+        pending.remove(kind);
+        told.add(kind);
+        requests.remove().succeed(NOTICE | (long) kind.information << 8 | (long) kind.page << 16);
     }
 }

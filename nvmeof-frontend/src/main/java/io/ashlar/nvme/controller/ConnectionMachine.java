@@ -452,13 +452,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     ConnectRequest.QUEUE_ID,
                     "queue " + request.queueId() + " is in use, or one too many");
         } else {
-            establish(
-                    controller,
-                    entry,
-                    request,
-                    controller
-                            .association()
-                            .openConnection(new ConnectionProof.Tickets(effects::look)));
+            AsyncEvents events = controller.events();
+            var proof = new ConnectionProof.OutOfBand(events::canPing, events::ping, effects::look);
+            establish(controller, entry, request, controller.association().openConnection(proof));
         }
     }
 

@@ -231,6 +231,7 @@ final class Controller {
      */
     void onTick() {
         idleSeconds++;
+        events.onTick();
         long silentMillis = idleSeconds * MILLIS_PER_SECOND;
         if (keepAliveMillis > 0 && silentMillis > 2 * keepAliveMillis + MILLIS_PER_SECOND) {
             end(

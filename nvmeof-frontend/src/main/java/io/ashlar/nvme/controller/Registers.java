@@ -79,6 +79,7 @@ final class Registers {
         } else if (isEnabling && !wasEnabled) {
             status = READY;
         } else if (!isEnabling && wasEnabled) {
+            controller.events().reset();
             // ready until nothing of before can take effect
             controller.endIoQueues("controller is reset", () -> status &= ~READY);
         }

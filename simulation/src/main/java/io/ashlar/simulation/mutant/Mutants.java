@@ -57,6 +57,7 @@ public final class Mutants {
      */
     public static Map<Enum<?>, String> elsewhere() {
         Map<Enum<?>, String> tests = new LinkedHashMap<>();
+        tests.put(FenceRules.Rule.TICK_EMPTY, "FenceScheduleTest");
         tests.put(FenceRules.Rule.ABORT_MARK, "FenceScheduleTest");
         tests.put(FenceRules.Rule.HAND_OVER_AGE, "FenceScheduleTest");
         tests.put(FenceRules.Rule.FORWARD_STAMP, "FenceScheduleTest");
@@ -65,6 +66,7 @@ public final class Mutants {
         tests.put(FenceRules.Rule.BARRIER_OUTCOME, "BarrierTest");
         tests.put(PgRules.Rule.RECONCILE_PIECES, "HalfTrimmedChunkTest");
         tests.put(FenceRules.Rule.SHRINK_SEEN, "BarrierTest");
+        tests.put(SessionRules.Rule.REINSTATEMENT, "LoginTest");
         tests.put(SessionRules.Rule.CONNECTION_FENCE, "MultiConnectionTest");
         tests.put(FenceRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
         tests.put(PgRules.Rule.DEAF_IS_SILENT, "DeafNodeTest");
@@ -406,10 +408,15 @@ public final class Mutants {
                             Scenario.IMPATIENT_HOSTS,
                             200),
                     Mutant.of(
-                            FenceRules.Rule.TICK_EMPTY,
-                            "a command gets its ticket when it is read, not when it came",
-                            Scenario.IMPATIENT_HOSTS,
+                            FenceRules.Rule.ROUND_TRIP,
+                            "an NVMe write that was delayed in the network is taken for new",
+                            Scenario.IMPATIENT_LINUX,
                             200),
+                    Mutant.of(
+                            FenceRules.Rule.SAME_NODE_ORDER,
+                            "a late write overtakes one that came on another path to the same node",
+                            Scenario.IMPATIENT_MULTIPATH,
+                            400),
                     Mutant.of(
                             FenceRules.Rule.PING,
                             "what waited in the host's send buffer is taken for new",
@@ -618,11 +625,6 @@ public final class Mutants {
                             "a logout is answered while tasks can still take effect",
                             Scenario.IMPATIENT_ISCSI,
                             200),
-                    Mutant.of(
-                            SessionRules.Rule.REINSTATEMENT,
-                            "a login does not fence the session whose place it takes",
-                            Scenario.IMPATIENT_ISCSI,
-                            400),
                     Mutant.of(
                             SessionRules.Rule.CMD_SN,
                             "a command that comes again with its CmdSN is executed again",

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 final class DirectPath implements HostPath {
     private static final int COMMAND_BYTES = 4096;
 
+    /** How often the network holds a command back, with all that follows it. */
+    private static final double DELAY_CHANCE = 0.004;
+
+    /** As the NVMe front end looks at idle sockets. */
+    private static final long LOOK_NANOS = 2 * SimWorld.SECOND;
+
     /** What travels from the host. */
     private sealed interface Bytes {
         record Command(long tag, IoRequest request) implements Bytes {}
@@ -59,6 +65,8 @@ final class DirectPath implements HostPath {
     private final SimShard shard;
     private final HostWire toNode;
     private final HostWire toHost;
+    private final HostWire adminQueue;
+    private final int port;
     private final ArrayDeque<Bytes> received = new ArrayDeque<>();
     private final Map<Long, Long> commandOfTag = new HashMap<>();
 
@@ -75,8 +83,12 @@ final class DirectPath implements HostPath {
     private @Nullable Association association;
     private @Nullable HostConnection connection;
 
+    /**
+     * @param port tells the host's paths to one node apart
+     */
     DirectPath(
             HostStyle style,
+            int port,
             SimNetwork network,
             SimRandom random,
             NodeId host,
@@ -87,6 +99,8 @@ final class DirectPath implements HostPath {
         this.world = process.world();
         this.toNode = new HostWire(world, network, random, host, process.id().node());
         this.toHost = new HostWire(world, network, random, process.id().node(), host);
+        this.adminQueue = new HostWire(world, network, random, host, process.id().node());
+        this.port = port;
         this.random = random;
         this.host = host;
         this.process = process;
@@ -113,6 +127,9 @@ final class DirectPath implements HostPath {
         if (!unconfirmed.isEmpty()) {
             post(new Bytes.Confirm(unconfirmed));
             unconfirmed = new ArrayList<>();
+        }
+        if (random.chance(DELAY_CHANCE)) {
+            toNode.delay();
         }
         post(new Bytes.Command(tag, request));
     }
@@ -151,7 +168,7 @@ final class DirectPath implements HostPath {
     public void abandon() {
         abandoned = true;
         if (!style.answersPings()) {
-            toNode.clear();
+            toNode.dropSendBuffer();
         }
         // The target learns of it sooner or later, if the cable is whole.
         world.after(
@@ -193,20 +210,40 @@ final class DirectPath implements HostPath {
             shard.schedule(100 * SimWorld.MILLI, this::onLogin);
             return;
         }
-        AssociationId id = new AssociationId(host.toString(), host + ",i,0x1", process.id().node());
+        AssociationId id =
+                new AssociationId(host.toString(), host + ",i,0x" + port, process.id().node());
         service.associate(
                 id,
                 this::onEvent,
                 shard,
                 given -> {
                     association = given;
-                    connection =
-                            given.openConnection(
-                                    style.answersPings()
-                                            ? new ConnectionProof.Pings(this::ping)
-                                            : new ConnectionProof.Tickets(this::look));
+                    connection = given.openConnection(proof());
+                    if (!style.answersPings()) {
+                        lookAgainAndAgain();
+                    }
                     tellSizes(() -> listener.onUp(this));
                 });
+    }
+
+    private ConnectionProof proof() {
+        if (style.answersPings()) {
+            return new ConnectionProof.Pings(this::ping);
+        }
+        return new ConnectionProof.OutOfBand(
+                () -> style == HostStyle.NVME_WITH_EVENTS, this::sendEvent, this::look);
+    }
+
+    /** An asynchronous event: the host's next request overtakes what is late on the I/O queue. */
+    private void sendEvent(Runnable answered) {
+        answer(() -> adminQueue.send(() -> process.after(0, () -> shard.execute(answered))));
+    }
+
+    private void lookAgainAndAgain() {
+        if (!closedByTarget) {
+            look();
+            shard.schedule(LOOK_NANOS, this::lookAgainAndAgain);
+        }
     }
 
     /** READ CAPACITY of all units. */

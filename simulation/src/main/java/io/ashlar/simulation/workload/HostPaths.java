@@ -3,18 +3,22 @@ package io.ashlar.simulation.workload;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.simulation.world.SimNetwork;
+import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import io.ashlar.volume.PathState;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's paths, one to every node: made, watched by keep-alives, given up, made anew; and which
- * of them its commands take, by the states that the nodes report.
+ * A host's paths, one or two to every node: made, watched by keep-alives, given up, made anew; and
+ * which of them its commands take, by the states that the nodes report.
  */
 final class HostPaths {
     private static final long RECONNECT_NANOS = 200 * SimWorld.MILLI;
@@ -34,6 +38,11 @@ final class HostPaths {
     /** How often it believes the reported states; a host may also have them from before. */
     private static final double BELIEVES_CHANCE = 0.7;
 
+    /** Some have two fabrics, and a path to each node on each. */
+    private static final double TWO_FABRICS_CHANCE = 0.3;
+
+    private record Route(NodeId node, int port) {}
+
     private final SimWorld world;
     private final SimNetwork network;
     private final SimRandom random;
@@ -43,9 +52,14 @@ final class HostPaths {
     private final HostPath.Listener listener;
     private final long keepAliveNanos;
     private final double wanderChance;
-    private final Map<NodeId, HostPath> paths = new TreeMap<>();
-    private final Map<NodeId, HostPath> standing = new TreeMap<>();
-    private @Nullable NodeId preferred;
+    private final int portsPerNode;
+
+    /** Of the paths that are not given up; never iterated. */
+    private final Map<HostPath, Route> routes = new HashMap<>();
+
+    private final Map<Route, HostPath> standing =
+            new TreeMap<>(Comparator.comparing(Route::node).thenComparingInt(Route::port));
+    private @Nullable Route preferred;
 
     HostPaths(
             SimWorld world,
@@ -65,88 +79,91 @@ final class HostPaths {
         this.keepAliveNanos = random.between(1_500, 10_000) * SimWorld.MILLI;
         this.wanderChance =
                 random.chance(ONE_GROUP_CHANCE) ? ONE_GROUP_WANDER_CHANCE : WANDER_CHANCE;
+        this.portsPerNode = random.chance(TWO_FABRICS_CHANCE) ? 2 : 1;
     }
 
     void start() {
-        targets.nodes().forEach(this::connect);
+        for (NodeId node : targets.nodes()) {
+            for (int port = 1; port <= portsPerNode; port++) {
+                connect(new Route(node, port));
+            }
+        }
     }
 
-    private void connect(NodeId node) {
+    private void connect(Route route) {
+        NodeId node = route.node;
         SimulatedHost.Target target = targets.at(node);
         if (target == null
                 || !target.process().isAlive()
                 || !network.delivers(host, node)
                 || !network.passes(node, host)) {
-            world.after(RECONNECT_NANOS, () -> connect(node));
+            world.after(RECONNECT_NANOS, () -> connect(route));
             return;
         }
-        HostPath path = path(target);
-        paths.put(node, path);
+        HostPath path = path(target, route.port);
+        routes.put(path, route);
         path.login();
-        watch(node, path);
+        watch(route, path);
     }
 
-    private HostPath path(SimulatedHost.Target target) {
+    private HostPath path(SimulatedHost.Target target, int port) {
+        SimProcess process = target.process();
         if (style == HostStyle.ISCSI) {
-            return new IscsiPath(network, random, host, target.process(), target.iscsi(), listener);
+            return new IscsiPath(port, network, random, host, process, target.iscsi(), listener);
         }
         return new DirectPath(
-                style, network, random, host, target.process(), target.service(), listener);
+                style, port, network, random, host, process, target.service(), listener);
     }
 
     /**
      * A dead process resets its connections; a login that takes too long is tried again; a path on
      * which no keep-alive is answered is given up with everything on it.
      */
-    private void watch(NodeId node, HostPath path) {
+    private void watch(Route route, HostPath path) {
         world.after(
                 random.between(200, 1_000) * SimWorld.MILLI,
                 () -> {
                     if (!isPath(path)) {
                         return;
                     }
-                    boolean stands = standing.get(node) == path;
+                    boolean stands = standing.get(route) == path;
                     boolean silent = world.nowNanos() - path.heardAtNanos() > keepAliveNanos;
                     boolean stuck = !stands && random.chance(STUCK_LOGIN_CHANCE);
                     if (!path.process().isAlive() || stuck || (stands && silent)) {
                         listener.onLost(path);
                     } else {
                         if (stands && random.chance(LOGOUT_CHANCE) && path.logout()) {
-                            standing.remove(node);
+                            standing.remove(route);
                         } else if (stands) {
                             path.askIfThere();
                         }
-                        watch(node, path);
+                        watch(route, path);
                     }
                 });
     }
 
     boolean isPath(HostPath path) {
-        return paths.get(node(path)) == path;
-    }
-
-    private static NodeId node(HostPath path) {
-        return path.process().id().node();
+        return routes.containsKey(path);
     }
 
     /** The login is answered. */
     void onUp(HostPath path) {
-        if (isPath(path)) {
-            standing.put(node(path), path);
+        Route route = routes.get(path);
+        if (route != null) {
+            standing.put(route, path);
         }
     }
 
     /** It is dropped, and made anew a little later. */
     void giveUp(HostPath path) {
-        NodeId node = node(path);
+        Route route = Objects.requireNonNull(routes.remove(path), "a path of this host");
         world.trace("%s gives up its path to %s", host, path.process());
         path.abandon();
-        paths.remove(node);
-        standing.remove(node, path);
-        if (node.equals(preferred)) {
+        standing.remove(route, path);
+        if (route.equals(preferred)) {
             preferred = null;
         }
-        world.after(random.skewed(SimWorld.MILLI, SimWorld.SECOND), () -> connect(node));
+        world.after(random.skewed(SimWorld.MILLI, SimWorld.SECOND), () -> connect(route));
     }
 
     /** The next command chooses anew. */
@@ -162,7 +179,7 @@ final class HostPaths {
         HostPath path = preferred == null ? null : standing.get(preferred);
         if (path == null || random.chance(wanderChance)) {
             path = random.pick(candidates(volume));
-            preferred = node(path);
+            preferred = routes.get(path);
         }
         return path;
     }
@@ -175,8 +192,8 @@ final class HostPaths {
         }
         Map<NodeId, PathState> states = random.pick(all).paths(volume);
         List<HostPath> optimized = new ArrayList<>();
-        standing.forEach((node, path) -> {
-            if (states.get(node) == PathState.OPTIMIZED) {
+        standing.forEach((route, path) -> {
+            if (states.get(route.node) == PathState.OPTIMIZED) {
                 optimized.add(path);
             }
         });

@@ -13,12 +13,14 @@ public enum HostStyle {
      */
     ISCSI(0.01, true, true),
     /**
-     * As Linux over NVMe/TCP: no aborts; the controller and all in flight on it are given up, and
-     * with them the send buffer; there is no ping.
+     * Over NVMe/TCP, without asynchronous events: no aborts; the controller and all in flight on it
+     * are given up, and with them the send buffer; what is in the network still arrives.
      */
     NVME(0.03, false, false),
     /** As hosts that send the NVMe command Abort first. */
-    NVME_WITH_ABORT(0.03, false, true);
+    NVME_WITH_ABORT(0.03, false, true),
+    /** As Linux over NVMe/TCP: it also answers pings, on the admin queue. */
+    NVME_WITH_EVENTS(0.03, false, false);
 
     private final double stallChance;
     private final boolean answersPings;
@@ -35,7 +37,7 @@ public enum HostStyle {
         return stallChance;
     }
 
-    /** Whether it answers pings, and leaves its send buffer on a path that it gave up. */
+    /** Whether it answers pings behind its commands, on the same connection. */
     public boolean answersPings() {
         return answersPings;
     }

@@ -8,10 +8,13 @@ import java.util.ArrayDeque;
 
 /**
  * One direction of a host's connection: what is sent arrives in its order, each after its own time;
- * while the cable is cut it waits in the sender's buffer, and is sent again.
+ * while the cable is cut it waits in the sender's buffer, and is sent again. Now and then the
+ * network holds all bytes of this one connection back, for longer than a host waits.
  */
 final class HostWire {
     private static final long CUT_POLL_NANOS = 20 * SimWorld.MILLI;
+
+    private static final long DELAY_NANOS_MAX = 12 * SimWorld.SECOND;
 
     private final SimWorld world;
     private final SimNetwork network;
@@ -19,6 +22,7 @@ final class HostWire {
     private final NodeId from;
     private final NodeId to;
     private final ArrayDeque<Runnable> onTheWay = new ArrayDeque<>();
+    private long delayedUntilNanos;
 
     HostWire(SimWorld world, SimNetwork network, SimRandom random, NodeId from, NodeId to) {
         this.world = world;
@@ -37,12 +41,25 @@ final class HostWire {
         world.after(nanos, this::arrive);
     }
 
-    /** What has not arrived never will. */
-    void clear() {
-        onTheWay.clear();
+    /** What is sent from now on, and what is on its way, arrives late. */
+    void delay() {
+        delayedUntilNanos = world.nowNanos() + random.skewed(100 * SimWorld.MILLI, DELAY_NANOS_MAX);
+    }
+
+    /** The sender drops its buffer. The oldest bytes may have left it, and still arrive. */
+    void dropSendBuffer() {
+        int inTheNetwork =
+                random.chance(0.5) ? onTheWay.size() : random.nextInt(onTheWay.size() + 1);
+        while (onTheWay.size() > inTheNetwork) {
+            onTheWay.removeLast();
+        }
     }
 
     private void arrive() {
+        if (world.nowNanos() < delayedUntilNanos) {
+            world.after(delayedUntilNanos - world.nowNanos(), this::arrive);
+            return;
+        }
         if (!network.delivers(from, to)) {
             world.after(CUT_POLL_NANOS, this::arrive);
             return;

@@ -11,12 +11,13 @@ import java.util.SequencedMap;
 /** An initiator's login requests, one for each connection, and what comes of the first. */
 final class InitiatorLogin {
     /** Every login of a host to a node has it, so that it takes the place of the one before. */
-    private static final long ISID = 0x80_0000_0001L;
+    private static final long ISID_BASE = 0x80_0000_0000L;
 
     static final int FIRST_CMD_SN = 0xFFFF_FFF0;
     private static final double SECOND_CONNECTION_CHANCE = 0.4;
 
     private final SequencedMap<String, String> offered = new LinkedHashMap<>();
+    private final long isid;
     boolean immediateData;
     boolean initialR2t;
     int firstBurst;
@@ -26,7 +27,8 @@ final class InitiatorLogin {
     /** How many connections the session may have. */
     int maxConnections;
 
-    InitiatorLogin(String initiatorName, String targetName, SimRandom random) {
+    InitiatorLogin(String initiatorName, int port, String targetName, SimRandom random) {
+        this.isid = ISID_BASE + port;
         offered.put("InitiatorName", initiatorName);
         offered.put("TargetName", targetName);
         offered.put("SessionType", "Normal");
@@ -56,7 +58,7 @@ final class InitiatorLogin {
                 LoginRequestPdu.FULL_FEATURE,
                 0,
                 0,
-                ISID,
+                isid,
                 tsih,
                 1,
                 cid,

@@ -59,7 +59,11 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
     private State state = State.LOGIN;
     private long heardAtNanos;
 
+    /**
+     * @param port tells the host's sessions with one node apart
+     */
     IscsiPath(
+            int port,
             SimNetwork network,
             SimRandom random,
             NodeId host,
@@ -84,7 +88,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
                                 connections.size(),
                                 this);
         this.name = "iqn.2026-11.simulation:" + host;
-        this.login = new InitiatorLogin(name, target.targetName(), random);
+        this.login = new InitiatorLogin(name, port, target.targetName(), random);
         this.session = new InitiatorSession(this, login, random);
         this.heardAtNanos = world.nowNanos();
     }

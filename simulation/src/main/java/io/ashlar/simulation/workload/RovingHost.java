@@ -116,6 +116,7 @@ abstract class RovingHost implements HostPath.Listener {
             HostPath fresh =
                     new DirectPath(
                             HostStyle.MULTIPATH,
+                            1,
                             network,
                             random.split(),
                             id,

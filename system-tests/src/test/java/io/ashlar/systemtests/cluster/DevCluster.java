@@ -32,6 +32,7 @@ public final class DevCluster implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(6);
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
     private static final int ISCSI_PORT = 3260;
+    private static final int NVME_PORT = 4420;
     private static final int API_PORT = 7480;
     private static final int LOG_LINES = 40;
 
@@ -221,6 +222,10 @@ public final class DevCluster implements AutoCloseable {
 
     public InetSocketAddress portal(int node) {
         return new InetSocketAddress(site.address(node), ISCSI_PORT + portOffset);
+    }
+
+    public InetSocketAddress nvmePort(int node) {
+        return new InetSocketAddress(site.address(node), NVME_PORT + portOffset);
     }
 
     public NodeApi api(int node) {

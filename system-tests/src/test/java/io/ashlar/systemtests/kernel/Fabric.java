@@ -3,6 +3,7 @@ package io.ashlar.systemtests.kernel;
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +103,11 @@ final class Fabric implements AutoCloseable {
     /** Ends a {@link #cut}. */
     void mend(int node) throws IOException, InterruptedException {
         inside("addr add " + at(FIRST_NODE + node - 1) + " dev " + BRIDGE);
+    }
+
+    /** Where the guest reaches this process. */
+    InetAddress testAddress() {
+        return InetAddress.ofLiteral(NETWORK + TEST);
     }
 
     /** With the length of the prefix. */

@@ -2,6 +2,7 @@ package io.ashlar.systemtests.kernel;
 
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,6 +63,18 @@ final class NvmeHost {
 
     void connectAll(String address, int port) throws IOException, InterruptedException {
         System.out.print(run(CONNECT.formatted(address, port)));
+    }
+
+    /** One path, which Linux gives up after a few seconds of silence. */
+    void connect(InetSocketAddress port, String subsystem)
+            throws IOException, InterruptedException {
+        String script =
+                """
+                nvme connect -t tcp -a %s -s %d -n %s --keep-alive-tmo=5 --reconnect-delay=2 \\
+                    --ctrl-loss-tmo=600 --nr-io-queues=2
+                """;
+        String address = port.getAddress().getHostAddress();
+        run(script.formatted(address, port.getPort(), subsystem));
     }
 
     void disconnect(String subsystem) throws IOException, InterruptedException {

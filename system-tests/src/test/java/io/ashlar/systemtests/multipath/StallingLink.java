@@ -37,8 +37,13 @@ public final class StallingLink implements AutoCloseable {
 
     /** Listens on a free port of loopback. */
     public StallingLink(InetSocketAddress portal) throws IOException {
+        this(portal, InetAddress.getLoopbackAddress());
+    }
+
+    /** Listens on a free port of that address. */
+    public StallingLink(InetSocketAddress portal, InetAddress listening) throws IOException {
         this.portal = portal;
-        this.server = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
+        this.server = new ServerSocket(0, 64, listening);
         Thread.ofVirtual().name("link to " + portal).start(this::accept);
     }
 

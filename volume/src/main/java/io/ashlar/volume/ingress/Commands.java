@@ -66,6 +66,7 @@ final class Commands {
     private final Controls controls;
     private final Servings servings;
     private final InFlight inFlight;
+    private final WriteGate gate;
     private final CopyPoints copyPoints;
     private final CopyReads copyReads;
 
@@ -94,6 +95,11 @@ final class Commands {
         this.controls = controls;
         this.servings = servings;
         this.inFlight = new InFlight(context.settings(), load);
+        this.gate = new WriteGate(context, this::forward, this::refuse);
+    }
+
+    WriteGate gate() {
+        return gate;
     }
 
     // ---- from the host
@@ -118,7 +124,20 @@ final class Commands {
             return;
         }
         association.commands.put(command.number, command);
-        if (command.request instanceof IoRequest.WriteCopy copy) {
+        gate.submit(command);
+    }
+
+    private void refuse(PendingCommand command) {
+        fail(command, IoError.FENCED);
+        conclude(command);
+    }
+
+    private void forward(PendingCommand command) {
+        VolumeRecord volume = context.metadata().state().volumes().get(command.volume());
+        if (volume == null) {
+            fail(command, IoError.NO_SUCH_VOLUME);
+            conclude(command);
+        } else if (command.request instanceof IoRequest.WriteCopy copy) {
             readCopy(command, copy, volume);
         } else {
             begin(command, volume);
@@ -219,8 +238,8 @@ final class Commands {
                                         command.association().id.initiatorPort(),
                                         command.volume(),
                                         index == 0,
-                                        stamp(owner, stamp, connection),
-                                        former(volume, stamp, connection),
+                                        stamp(owner, stamp, command),
+                                        former(volume, stamp, command),
                                         action));
         if (isSent) {
             sent.put(part.number, part);
@@ -233,29 +252,27 @@ final class Commands {
         }
     }
 
-    private Stamp stamp(ProcessId issuer, long stamp, ConnectionState connection) {
-        TicketBook tickets = context.tickets();
-        return new Stamp(
-                issuer,
-                tickets.tick(issuer, stamp),
-                connection.answersPings
-                        ? tickets.tick(issuer, connection.provenArrival)
-                        : Stamp.NO_PINGS);
+    private Stamp stamp(ProcessId issuer, long stamp, PendingCommand command) {
+        long tick = context.tickets().tick(issuer, stamp);
+        // A late command that changes no data does no harm, and is not worth a refusal.
+        boolean needsRoundTrip =
+                command.answersPings
+                        || (command.writeRange != null && context.rules().has(Rule.ROUND_TRIP));
+        long proven = needsRoundTrip ? command.connection.proven.tick(issuer) : tick;
+        return new Stamp(issuer, tick, proven, command.answersPings);
     }
 
     /** The ticket of the owner before, if that one handed the volume over, and it may be needed. */
-    private @Nullable Stamp former(VolumeRecord volume, long stamp, ConnectionState connection) {
+    private @Nullable Stamp former(VolumeRecord volume, long stamp, PendingCommand command) {
         ProcessId former = volume.former();
         if (former == null || !volume.isHandedOver()) {
             return null;
         }
         long servingTick = servings.tick(volume);
-        Stamp own = stamp(volume.owner(), stamp, connection);
+        Stamp own = stamp(volume.owner(), stamp, command);
         boolean isPast =
-                servingTick > 0
-                        && own.tick() >= servingTick
-                        && (!own.answersPings() || own.provenTick() >= servingTick);
-        return isPast ? null : stamp(former, stamp, connection);
+                servingTick > 0 && own.tick() >= servingTick && own.provenTick() >= servingTick;
+        return isPast ? null : stamp(former, stamp, command);
     }
 
     /** The first error counts, but none hides one after which the host may repeat. */
@@ -297,9 +314,8 @@ final class Commands {
     private void onRefused(SentPart part, long accessEpoch) {
         PendingCommand command = part.command;
         if (!context.rules().has(Rule.NO_RESUBMIT)) {
-            long now = context.tickets().arrivals();
-            command.connection.provenArrival = now;
-            send(command, part.index, part.action, now);
+            command.connection.proven = RoundTrip.startingNow(context);
+            send(command, part.index, part.action, context.tickets().arrivals());
             return;
         }
         command.neededEpoch = Math.max(command.neededEpoch, accessEpoch);
@@ -388,6 +404,7 @@ final class Commands {
     void onTimer() {
         settleDeposed(context.metadata().state());
         releaseHeld();
+        gate.review();
     }
 
     private void settleDeposed(ControlState view) {
@@ -462,6 +479,7 @@ final class Commands {
             return;
         }
         command.isConcluded = true;
+        gate.review();
         IoError error = command.error;
         if (error == null) {
             answer(command);
@@ -547,12 +565,7 @@ final class Commands {
                 repeat(command, volume);
             } else {
                 forget(command);
-                // The ping lets what follows on the connection use the tickets that are here now.
-                command.association()
-                        .shard
-                        .execute(() ->
-                                command.connection.port.refresh(
-                                        () -> command.answer(new IoResult.Failed(IoError.FENCED))));
+                command.association().shard.execute(() -> command.connection.port.refuse(command));
             }
         }
     }
@@ -601,6 +614,7 @@ final class Commands {
         sent.values().removeIf(part -> part.command == command);
         moved.removeIf(part -> part.command == command);
         held.remove(command);
+        gate.review();
         if (!command.isConcluded || command.error == IoError.FENCED) {
             command.isConcluded = true;
             answer(command, new IoResult.Failed(IoError.ABORTED));

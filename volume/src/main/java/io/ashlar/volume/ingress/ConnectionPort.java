@@ -28,6 +28,7 @@ final class ConnectionPort implements HostConnection {
     private final Shard shard;
     private final ConnectionProof proof;
     private final ReceiveMarks marks;
+    private final RefusedWrites refused = new RefusedWrites();
 
     /** For each ingress. */
     private final List<ConnectionState> states = new ArrayList<>();
@@ -44,13 +45,10 @@ final class ConnectionPort implements HostConnection {
         this.shard = association.shard();
         this.proof = proof;
         // The host sends its first command after the answer to its login, so after this moment.
-        long arrival = context.tickets().arrivals();
-        this.marks = new ReceiveMarks(context.settings().receiveBufferBytes(), arrival);
-        boolean answersPings = proof instanceof ConnectionProof.Pings;
+        RoundTrip login = RoundTrip.startingNow(context);
+        this.marks = new ReceiveMarks(context.settings().receiveBufferBytes(), login.arrival());
         for (Ingress ingress : ingresses.all()) {
-            states.add(
-                    new ConnectionState(
-                            association.state(ingress), number, this, answersPings, arrival));
+            states.add(new ConnectionState(association.state(ingress), number, this, login));
         }
     }
 
@@ -120,8 +118,16 @@ final class ConnectionPort implements HostConnection {
                         checksums,
                         comparison,
                         stamp,
+                        answersPings(),
                         nanos(),
                         done);
+        RoundTrip retry =
+                command.writeRange == null
+                        ? null
+                        : refused.takeRetry(command.writeRange, checksums);
+        if (retry != null) {
+            onRoundTrip(retry);
+        }
         association.onSubmitted(command);
         if (isClosed || association.isClosed()) {
             shard.execute(() -> command.answer(new IoResult.Failed(IoError.ABORTED)));
@@ -129,6 +135,14 @@ final class ConnectionPort implements HostConnection {
             ingress.context().shard().execute(() -> ingress.submit(command));
         }
         return command.number;
+    }
+
+    private boolean answersPings() {
+        return switch (proof) {
+            case ConnectionProof.Pings _ -> true;
+            case ConnectionProof.OutOfBand outOfBand ->
+                    context.rules().has(Rule.ROUND_TRIP) && outOfBand.canPing().getAsBoolean();
+        };
     }
 
     @Override
@@ -175,66 +189,79 @@ final class ConnectionPort implements HostConnection {
     }
 
     /**
-     * Has what arrives from now on use the tickets that are here now, as far as that can be proven:
-     * pings the host, or looks whether anything lies unread. Then runs {@code then}, also if the
-     * host does not answer for too long.
+     * Returns a command to the host, for a retry. First lets what arrives from now on use the
+     * tickets that are here now, as far as that can be proven.
      */
-    void refresh(Runnable then) {
+    void refuse(PendingCommand command) {
+        assert shard.isCurrent();
+        Runnable answer = () -> command.answer(new IoResult.Failed(IoError.FENCED));
+        switch (proof) {
+            case ConnectionProof.Pings _ -> ping(answer);
+            case ConnectionProof.OutOfBand outOfBand -> {
+                if (!isClosed) {
+                    onPause();
+                    outOfBand.look().run();
+                }
+                // After the look: what that has read was sent before the refusal.
+                if (command.writeRange != null && !command.answersPings) {
+                    refused.add(
+                            command.writeRange, command.checksums, RoundTrip.startingNow(context));
+                }
+                answer.run();
+            }
+        }
+    }
+
+    /** Pings the host. Then runs {@code then}, also if the host does not answer for too long. */
+    void ping(Runnable then) {
         assert shard.isCurrent();
         if (isClosed) {
             then.run();
             return;
         }
-        switch (proof) {
-            case ConnectionProof.Pings(var pinger) -> {
-                waiters.add(then);
-                if (!isPinging) {
-                    ping(pinger);
-                }
-            }
-            case ConnectionProof.Tickets(var look) -> {
-                onPause();
-                look.run();
-                then.run();
-            }
+        waiters.add(then);
+        if (!isPinging) {
+            sendPing();
         }
     }
 
-    private void ping(Consumer<Runnable> pinger) {
+    private void sendPing() {
         isPinging = true;
         List<Runnable> asking = waiters;
         waiters = new ArrayList<>();
         // Noted before the ping leaves: whoever answers was alive after this.
-        long sent = context.tickets().arrivals();
+        RoundTrip sent = RoundTrip.startingNow(context);
         Shard.Cancellable timeout =
                 shard.schedule(
-                        context.settings().pingAnswerMax().toNanos(),
-                        () -> onPingOver(asking, pinger));
-        pinger.accept(() -> {
-            timeout.cancel();
-            onAnswer(sent);
-            onPingOver(asking, pinger);
-        });
+                        context.settings().pingAnswerMax().toNanos(), () -> onPingOver(asking));
+        proof.ping()
+                .accept(() -> {
+                    timeout.cancel();
+                    if (proof instanceof ConnectionProof.Pings) {
+                        marks.onAnswered(sent.arrival());
+                    }
+                    onRoundTrip(sent);
+                    onPingOver(asking);
+                });
     }
 
-    private void onAnswer(long sent) {
+    private void onRoundTrip(RoundTrip trip) {
         if (!isClosed) {
-            marks.onAnswered(sent);
             for (Ingress ingress : ingresses.all()) {
-                ingress.context().shard().execute(() -> ingress.onProven(state(ingress), sent));
+                ingress.context().shard().execute(() -> ingress.onProven(state(ingress), trip));
             }
         }
     }
 
     /** Answered, or given up; an answer may still come, and then counts. */
-    private void onPingOver(List<Runnable> asking, Consumer<Runnable> pinger) {
+    private void onPingOver(List<Runnable> asking) {
         if (asking.isEmpty()) {
             return; // was over before
         }
         isPinging = false;
         runWaiters(asking);
         if (!waiters.isEmpty() && !isPinging && !isClosed) {
-            ping(pinger);
+            sendPing();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ashlar.volume.ingress;
 
-import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,32 +12,17 @@ final class ConnectionState {
     /** Its counterpart on the association's shard. */
     final ConnectionPort port;
 
-    /** Whether its host answers pings. */
-    final boolean answersPings;
+    /** The newest round trip that the host has completed. */
+    RoundTrip proven;
 
-    /** Arrival number when the newest ping was sent that was answered, or at the login. */
-    long provenArrival;
-
-    /**
-     * A ping that an owner awaits.
-     *
-     * @param tick the owner's ticket that came with its request
-     * @param arrival number of arrival from which a ping will do
-     */
-    record AwaitedPing(ProcessId owner, long tick, long arrival) {}
-
-    final SortedMap<VolumeId, AwaitedPing> pingsAwaited = new TreeMap<>();
+    /** Volumes whose owners await a ping, with the arrival number from which one will do. */
+    final SortedMap<VolumeId, Long> pingsAwaited = new TreeMap<>();
 
     ConnectionState(
-            AssociationState association,
-            long number,
-            ConnectionPort port,
-            boolean answersPings,
-            long arrival) {
+            AssociationState association, long number, ConnectionPort port, RoundTrip login) {
         this.association = association;
         this.number = number;
         this.port = port;
-        this.answersPings = answersPings;
-        this.provenArrival = arrival;
+        this.proven = login;
     }
 }

@@ -36,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where hosts' commands to the volumes of one loop enter the cluster. Owned by that loop; {@link
@@ -128,6 +129,7 @@ public final class Ingress {
     void enter(AssociationState fresh, Runnable done) {
         AssociationState former = byId.put(fresh.id, fresh);
         associations.put(fresh.number, fresh);
+        commands.gate().onOpened(fresh);
         if (former == null || !context.rules().has(Rule.LOGIN_FENCES)) {
             done.run();
             return;
@@ -153,10 +155,10 @@ public final class Ingress {
         }
         // Also when it was refused: the host may have sent it by another path before.
         command.isEnding = true;
-        ask(
-                command.volume(),
-                ToOwner.Scope.ABORT,
+        askToAbort(
                 command.association(),
+                command.volume(),
+                command.writeRange,
                 command.number,
                 () -> {
                     commands.end(command);
@@ -168,7 +170,17 @@ public final class Ingress {
      * As an abort of a command of which nothing is here: what came by other paths is waited for.
      */
     void abortUnsubmitted(AssociationState association, VolumeId volume, Runnable done) {
-        ask(volume, ToOwner.Scope.ABORT, association, AssociationPort.NO_COMMAND, done);
+        askToAbort(association, volume, WriteRange.whole(volume), AssociationPort.NO_COMMAND, done);
+    }
+
+    private void askToAbort(
+            AssociationState association,
+            VolumeId volume,
+            @Nullable WriteRange range,
+            long command,
+            Runnable done) {
+        Runnable ask = () -> ask(volume, ToOwner.Scope.ABORT, association, command, done);
+        commands.gate().beforeAbort(association, range, ask);
     }
 
     /** A reset of the volume, or CLEAR TASK SET. */
@@ -218,6 +230,7 @@ public final class Ingress {
     private void onClosed(AssociationState association) {
         association.isClosed = true;
         associations.remove(association.number);
+        commands.gate().onClosed(association);
         byId.remove(association.id, association);
         endedSessions.look();
         association.closeWaiters.forEach(Runnable::run);
@@ -277,23 +290,19 @@ public final class Ingress {
         controls.ask(volume, scope, association.id.host(), association.number, subject, done);
     }
 
-    /** The host has answered a ping that left when this many tickets had arrived. */
-    void onProven(ConnectionState connection, long arrival) {
-        connection.provenArrival = Math.max(connection.provenArrival, arrival);
+    /** The host has completed a round trip. */
+    void onProven(ConnectionState connection, RoundTrip trip) {
+        connection.proven = connection.proven.orLater(trip);
+        commands.gate().review();
         ControlState view = context.metadata().state();
         for (var entry : List.copyOf(connection.pingsAwaited.entrySet())) {
             VolumeId volume = entry.getKey();
-            ConnectionState.AwaitedPing awaited = entry.getValue();
-            if (awaited.arrival() > arrival) {
+            if (entry.getValue() > trip.arrival()) {
                 continue;
             }
             connection.pingsAwaited.remove(volume);
             VolumeRecord record = view.volumes().get(volume);
             if (record != null) {
-                long tick = context.tickets().tick(record.owner(), arrival);
-                if (record.owner().equals(awaited.owner())) {
-                    tick = Math.max(tick, awaited.tick()); // the book thins its tickets out
-                }
                 context.post()
                         .send(
                                 record.owner().node(),
@@ -302,7 +311,7 @@ public final class Ingress {
                                         connection.association.id.host(),
                                         connection.number,
                                         record.owner().incarnation(),
-                                        tick));
+                                        trip.tick(record.owner())));
             }
         }
     }
@@ -350,7 +359,7 @@ public final class Ingress {
             case ToIngress.Ping ping -> {
                 context.tickets().onTicket(from, ping.tick());
                 if (ping.incarnation() == context.post().self().incarnation()) {
-                    onPing(from, ping);
+                    onPing(ping);
                 }
             }
             case ToIngress.Serving serving -> {
@@ -369,18 +378,15 @@ public final class Ingress {
         }
     }
 
-    private void onPing(ProcessId from, ToIngress.Ping ping) {
+    private void onPing(ToIngress.Ping ping) {
         // The association's number stands in the connection's.
         AssociationState association =
                 associations.get(AssociationPort.associationOf(ping.connection()));
         ConnectionState connection =
                 association == null ? null : association.connections.get(ping.connection());
         if (connection != null && association != null) {
-            connection.pingsAwaited.put(
-                    ping.volume(),
-                    new ConnectionState.AwaitedPing(
-                            from, ping.tick(), context.tickets().arrivals()));
-            association.shard.execute(() -> connection.port.refresh(() -> {}));
+            connection.pingsAwaited.put(ping.volume(), context.tickets().arrivals());
+            association.shard.execute(() -> connection.port.ping(() -> {}));
         }
     }
 

@@ -27,6 +27,12 @@ final class PendingCommand {
     /** Of a COMPARE AND WRITE. */
     final Comparisons.@Nullable Comparison comparison;
 
+    /** What it changes; null if it changes no data. */
+    final @Nullable WriteRange writeRange;
+
+    /** Whether the host answered pings when it came. */
+    final boolean answersPings;
+
     /** When it came. */
     final long cameNanos;
 
@@ -36,6 +42,9 @@ final class PendingCommand {
 
     /** Arrival number of tickets that it may use. */
     long stamp;
+
+    /** It has passed the {@link WriteGate}. */
+    boolean isForwarded;
 
     /** A read that is on its way for the second time. */
     boolean isRepeated;
@@ -73,6 +82,7 @@ final class PendingCommand {
             int[] checksums,
             Comparisons.@Nullable Comparison comparison,
             long stamp,
+            boolean answersPings,
             long cameNanos,
             Consumer<IoResult> done) {
         this.connection = connection;
@@ -81,6 +91,8 @@ final class PendingCommand {
         this.checksums = checksums;
         this.comparison = comparison;
         this.stamp = stamp;
+        this.writeRange = WriteRange.of(request);
+        this.answersPings = answersPings;
         this.cameNanos = cameNanos;
         this.done = done;
     }

@@ -3,8 +3,11 @@ package io.ashlar.volume.ingress;
 import io.ashlar.common.Clock;
 import io.ashlar.common.ProcessId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The tickets that this ingress holds, by owner process, with the number of their arrival here
@@ -29,7 +32,9 @@ public final class TicketBook {
     private final ConcurrentSkipListMap<ProcessId, List<Held>> byOwner =
             new ConcurrentSkipListMap<>();
 
+    private final AtomicLong roundTrips = new AtomicLong();
     private volatile long arrivals;
+    private volatile Map<ProcessId, Long> newestTicks = Map.of();
 
     public TicketBook(Clock clock, long ageMaxNanos) {
         this.clock = clock;
@@ -39,6 +44,16 @@ public final class TicketBook {
     /** How many tickets have arrived. What is read here was held at this moment. */
     public long arrivals() {
         return arrivals;
+    }
+
+    /** Numbers a {@link RoundTrip}. */
+    long beginRoundTrip() {
+        return roundTrips.incrementAndGet();
+    }
+
+    /** How many round trips have begun; one with a higher number begins after this moment. */
+    long roundTrips() {
+        return roundTrips.get();
     }
 
     /** A ticket has arrived. */
@@ -81,6 +96,9 @@ public final class TicketBook {
             held.removeFirst();
         }
         byOwner.put(owner, List.copyOf(held));
+        Map<ProcessId, Long> ticks = new HashMap<>();
+        byOwner.forEach((each, tickets) -> ticks.put(each, tickets.getLast().tick));
+        newestTicks = Map.copyOf(ticks);
         arrivals = arrival; // after the ticket is in place, for whoever reads both
     }
 
@@ -94,6 +112,11 @@ public final class TicketBook {
             }
         }
         return 0;
+    }
+
+    /** The newest tick of every owner; the map does not change. */
+    Map<ProcessId, Long> newestTicks() {
+        return newestTicks;
     }
 
     /** The newest tick of the owner. */

@@ -34,6 +34,12 @@ public record FenceRules(Set<Rule> off) {
          * A connection answered a ping since the host was admitted elsewhere ("Changes of path").
          */
         PING,
+        /**
+         * Over NVMe, too, a write needs a round trip, and not only a ticket ("Changes of path").
+         */
+        ROUND_TRIP,
+        /** A node orders the writes of a host's associations with it ("Paths through one node"). */
+        SAME_NODE_ORDER,
         /** At a switch, what came by other ingresses is decided first ("Changes of path"). */
         DRAIN,
         /** An abort counts as an admission ("Changes of path"). */

@@ -56,7 +56,7 @@ final class FormerFence {
      * did by other paths counts where it answers no pings; else one will tell.
      */
     boolean isNewEnough(String host, ProcessId ingress, Stamp stamp) {
-        long tick = stamp.tick();
+        long tick = stamp.orderTick();
         return stamp.issuer().equals(issuer)
                 && tick > handOver.servedAt()
                 && (!rules.has(Rule.HAND_OVER_MARKS)

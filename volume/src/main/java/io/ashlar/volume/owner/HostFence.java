@@ -5,7 +5,6 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.volume.FenceCertificate;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.HandOver;
-import io.ashlar.volume.wire.Stamp;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -22,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * a change of path.
  */
 final class HostFence {
+    /** In place of the tick of a ping, for a host that answers none. */
+    static final long NO_PINGS = -1;
+
     /** Ingress processes that are remembered; the rest is kept as one floor. */
     private static final int MARKS_MAX = 64;
 
@@ -103,7 +105,7 @@ final class HostFence {
      *
      * @param tick the command's ticket, issued by this process
      * @param provenTick newest tick of a ping that was answered on its connection; {@link
-     *     Stamp#NO_PINGS} if its host answers none
+     *     #NO_PINGS} if its host answers none
      * @param servedAt tick at which the owner began to serve
      * @param resetAt tick of the volume's last reset
      */
@@ -112,7 +114,7 @@ final class HostFence {
             return Verdict.REFUSE;
         }
         long others = markOfOthers(ingress);
-        if (rules.has(Rule.PING) && provenTick != Stamp.NO_PINGS) {
+        if (rules.has(Rule.PING) && provenTick != NO_PINGS) {
             if (provenTick <= Math.max(servedAt, others)) {
                 return Verdict.PING;
             }

@@ -130,10 +130,10 @@ final class VolumeFence {
      */
     HostFence.Verdict verdict(OwnedPart part, long pongTick) {
         Stamp own = part.message.stamp();
-        long tick = isByFormer(part) ? Long.MAX_VALUE : own.tick();
-        long proven = own.provenTick();
+        long tick = isByFormer(part) ? Long.MAX_VALUE : own.orderTick();
+        long proven = HostFence.NO_PINGS;
         if (own.answersPings() || pongTick == Long.MAX_VALUE) {
-            proven = isProvenToFormer(part) ? Long.MAX_VALUE : Math.max(pongTick, proven);
+            proven = isProvenToFormer(part) ? Long.MAX_VALUE : Math.max(pongTick, own.provenTick());
         }
         return part.host.verdict(part.from, tick, proven, Math.max(servedAt, floorAt), resetAt);
     }
@@ -152,7 +152,7 @@ final class VolumeFence {
         Stamp stamp = part.message.former();
         return former != null
                 && stamp != null
-                && part.message.stamp().tick() <= servedAt
+                && part.message.stamp().orderTick() <= servedAt
                 && (answersPings(part) ? hasNoReset() : isUntouched(part))
                 && former.isNewEnough(part.host.name, part.from, stamp);
     }

@@ -10,27 +10,31 @@ import io.netty.buffer.ByteBuf;
  * @param issuer whose ticks these are
  * @param tick the ticket: the newest tick that the ingress held when the command could not yet have
  *     arrived, 0 if none
- * @param provenTick the newest tick that the ingress held when it sent the last ping that the host
- *     has answered on the command's connection, 0 if none; {@link #NO_PINGS} if it answers none
+ * @param provenTick the newest tick that the ingress held at the start of the last round trip that
+ *     the host has completed on the command's connection, 0 if none
+ * @param answersPings whether the owner can ask for another round trip. If not, it refuses the
+ *     command instead, and the host's retry is one
  */
-public record Stamp(ProcessId issuer, long tick, long provenTick) {
-    /** The host answers no pings on that connection: the ticket alone decides. */
-    public static final long NO_PINGS = -1;
-
-    /** Whether a ping can tell more than the ticket. */
-    public boolean answersPings() {
-        return provenTick != NO_PINGS;
+public record Stamp(ProcessId issuer, long tick, long provenTick, boolean answersPings) {
+    /**
+     * The tick that must be newer than the start of the owner, a reset and, without pings, what the
+     * host did on other paths. The ticket only shows when a command arrived: without pings, one
+     * that was delayed in the network is recognized by its connection's last round trip.
+     */
+    public long orderTick() {
+        return answersPings ? tick : Math.min(tick, provenTick);
     }
 
     void encode(ByteBuf out) {
         VolumeMessages.writeProcess(out, issuer);
-        out.writeLong(tick).writeLong(provenTick);
+        out.writeLong(tick).writeLong(provenTick).writeBoolean(answersPings);
     }
 
     static Stamp decode(ByteBuf in) {
         return new Stamp(
                 VolumeMessages.readProcess(in),
                 io.ashlar.common.Wire.readLong(in),
-                io.ashlar.common.Wire.readLong(in));
+                io.ashlar.common.Wire.readLong(in),
+                io.ashlar.common.Wire.readBoolean(in));
     }
 }

@@ -21,7 +21,7 @@ public final class VolumeMessages {
 
     public static final int LIVENESS_LAST = 0x05FF;
 
-    static final int CURRENT = 7;
+    static final int CURRENT = 8;
 
     private VolumeMessages() {}
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.volume.owner.HostFence.Verdict;
-import io.ashlar.volume.wire.Stamp;
 import org.junit.jupiter.api.Test;
 
 /** The admission rule by itself. */
@@ -41,8 +40,8 @@ class HostFenceTest {
     @Test
     void withoutPingsTheTicketDecides() {
         host.mark(A, 10);
-        assertThat(host.verdict(B, 10, Stamp.NO_PINGS, 5, 0)).isEqualTo(Verdict.REFUSE);
-        assertThat(host.verdict(B, 11, Stamp.NO_PINGS, 5, 0)).isEqualTo(Verdict.ADMIT);
+        assertThat(host.verdict(B, 10, HostFence.NO_PINGS, 5, 0)).isEqualTo(Verdict.REFUSE);
+        assertThat(host.verdict(B, 11, HostFence.NO_PINGS, 5, 0)).isEqualTo(Verdict.ADMIT);
         assertThat(host.verdict(B, 11, 10, 5, 0)).isEqualTo(Verdict.PING);
     }
 

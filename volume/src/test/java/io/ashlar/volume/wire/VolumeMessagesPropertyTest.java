@@ -115,7 +115,7 @@ class VolumeMessagesPropertyTest {
     }
 
     private Stamp stamp() {
-        return new Stamp(process(), random.nextLong(), random.nextLong());
+        return new Stamp(process(), random.nextLong(), random.nextLong(), random.nextBoolean());
     }
 
     private HandOver handOver() {

@@ -1,0 +1,105 @@
+package io.ashlar.systemtests.nvme;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * One path of a host to a node: an admin queue and one I/O queue, for namespaces with blocks of 512
+ * bytes. It sends no keep-alives and asks for no asynchronous events.
+ */
+public final class NvmeController implements AutoCloseable {
+    /** The status after which a multipath host retries a command. */
+    public static final int PATH_ERROR = 0x300;
+
+    private static final int BLOCK_BYTES = 512;
+    private static final int FABRICS = 0x7F;
+    private static final int ANY_CONTROLLER = 0xFFFF;
+    private static final int ENABLE = 0x0046_0001;
+    private static final int TRIES_MAX = 20;
+    private static final byte[] NONE = {};
+
+    private final NvmeQueue admin;
+    private final NvmeQueue io;
+
+    public NvmeController(InetSocketAddress port, String subsystem, String host)
+            throws IOException {
+        admin = new NvmeQueue(port);
+        int id = (int) connect(admin, 0, ANY_CONTROLLER, subsystem, host) & 0xFFFF;
+        ByteBuffer enable = NvmeQueue.entry(FABRICS, 0x00).putInt(44, 0x14).putInt(48, ENABLE);
+        succeeded(admin.execute(enable, NONE, 0));
+        io = new NvmeQueue(port);
+        connect(io, 1, id, subsystem, host);
+    }
+
+    private static long connect(
+            NvmeQueue queue, int queueId, int controller, String subsystem, String host)
+            throws IOException {
+        ByteBuffer entry = NvmeQueue.entry(FABRICS, 0x01);
+        entry.putShort(42, (short) queueId).putShort(44, (short) 31);
+        ByteBuffer data = NvmeQueue.buffer(1024).putLong(0, 1).putShort(16, (short) controller);
+        data.put(256, subsystem.getBytes(StandardCharsets.UTF_8));
+        data.put(512, host.getBytes(StandardCharsets.UTF_8));
+        return succeeded(queue.execute(entry, data.array(), 0)).result();
+    }
+
+    private static NvmeQueue.Completion succeeded(NvmeQueue.Completion completion)
+            throws IOException {
+        if (completion.status() != 0) {
+            throw new IOException("status 0x" + Integer.toHexString(completion.status()));
+        }
+        return completion;
+    }
+
+    private static ByteBuffer transfer(int opcode, int namespace, long block, int bytes) {
+        return NvmeQueue.entry(opcode, namespace)
+                .putLong(40, block)
+                .putInt(48, bytes / BLOCK_BYTES - 1);
+    }
+
+    private NvmeQueue.Completion retrying(ByteBuffer entry, byte[] out, int inBytes)
+            throws IOException {
+        NvmeQueue.Completion completion = io.execute(entry, out, inBytes);
+        for (int tries = 1; completion.status() == PATH_ERROR && tries < TRIES_MAX; tries++) {
+            completion = io.execute(entry, out, inBytes);
+        }
+        return succeeded(completion);
+    }
+
+    /** Writes up to 8 KiB; retries after path errors. */
+    public void write(int namespace, long block, byte[] data) throws IOException {
+        retrying(transfer(0x01, namespace, block, data.length), data, 0);
+    }
+
+    /** Retries after path errors. */
+    public byte[] read(int namespace, long block, int bytes) throws IOException {
+        return retrying(transfer(0x02, namespace, block, bytes), NONE, bytes).data();
+    }
+
+    /** A write of which the network still holds the end. */
+    public interface DelayedWrite {
+        /** Delivers the rest; returns the command's status. */
+        int deliver() throws IOException;
+    }
+
+    /** Sends only the first {@code sentBytes} of a write's PDU. */
+    public DelayedWrite delayWrite(int namespace, long block, byte[] data, int sentBytes)
+            throws IOException {
+        byte[] pdu = io.capsule(transfer(0x01, namespace, block, data.length), data, 0);
+        io.send(Arrays.copyOf(pdu, sentBytes));
+        return () -> {
+            io.send(Arrays.copyOfRange(pdu, sentBytes, pdu.length));
+            return io.completion().status();
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (NvmeQueue first = io;
+                NvmeQueue second = admin) {
+            // closes both
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** A small NVMe/TCP host, written from the specification. */
+package io.ashlar.systemtests.nvme;
