@@ -76,6 +76,10 @@ final class Initiator implements Effects {
     }
 
     static TargetContext target(VolumeService volumes) {
+        return target(volumes, SessionRules.ALL);
+    }
+
+    static TargetContext target(VolumeService volumes, SessionRules rules) {
         return new TargetContext(
                 TARGET,
                 volumes,
@@ -85,7 +89,7 @@ final class Initiator implements Effects {
                 new MemoryBudget(1 << 24),
                 Nonces.system(),
                 WallClock.system(),
-                SessionRules.ALL);
+                rules);
     }
 
     static RamVolumeService volumes() {

@@ -3,6 +3,7 @@ package io.ashlar.iscsi.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.iscsi.RamVolumeService;
+import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
@@ -218,6 +219,25 @@ final class LoginTest {
         assertThat(initiator.closed).isTrue();
         assertThat(again.closed).isFalse();
         assertThat(target.sessions().size()).isEqualTo(1);
+    }
+
+    /** Protects data: the answer waits until the former session can do nothing any more. */
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aNewLoginWaitsForTheSessionThatItReplaces(boolean hasRule) {
+        SessionRules rules =
+                hasRule ? SessionRules.ALL : SessionRules.without(SessionRules.Rule.REINSTATEMENT);
+        TargetContext ruled = Initiator.target(Initiator.volumes(), rules);
+        ManualShard busy = new ManualShard();
+        Initiator former = Initiator.loggedIn(ruled, busy);
+        Initiator again = new Initiator(ruled, shard);
+        boolean isAnsweredEarly = again.login() != null;
+        assertThat(former.closed).isFalse();
+        assertThat(isAnsweredEarly).isEqualTo(!hasRule);
+        busy.run();
+        shard.run();
+        assertThat(former.closed).isTrue();
+        assertThat(again.answers).hasSize(hasRule ? 1 : 0);
     }
 
     /** Protects two paths of one host: another ISID is another session. */
