@@ -8,6 +8,7 @@ import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -108,11 +109,33 @@ class FullDiskTest {
         device.verifyAll();
     }
 
+    /**
+     * A large trim asks for a compaction, which has to wait until there is space for its output.
+     */
+    @Test
+    void postponesCompactionsOnAFullDisk() throws IOException {
+        for (int round = 0; round < 2; round++) { // two overlapping tables, empty memtables
+            copyUntilRefused(COMPRESSED, 1);
+            for (int i = 0; i < 600; i++) {
+                assertThat(device.write(trimOneBlock(i), true)).isTrue();
+            }
+        }
+        disk.fill();
+        assertThat(device.write(device.trim(COMPRESSED, chunk(100)), false)).isTrue();
+        for (int tick = 0; tick < 25; tick++) {
+            disk.fill();
+            LockSupport.parkNanos(ModelledDevice.TICK_NANOS);
+        }
+        disk.removeFiller();
+        awaitWritable();
+        device.verifyAll();
+    }
+
     @Test
     void startsAgainAndAgainOnAFullDisk() throws IOException {
         copyUntilRefused(PLAIN, 8);
         copyUntilRefused(COMPRESSED, 8);
-        for (int start = 0; start < 3; start++) {
+        for (int start = 0; start < 8; start++) {
             disk.fill();
             disk.kill();
             device.close();

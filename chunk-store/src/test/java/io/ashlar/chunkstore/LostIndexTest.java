@@ -7,6 +7,7 @@ import io.ashlar.common.RandomSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,24 @@ class LostIndexTest {
             Files.delete(table);
         }
         assertThat(opensWhole(withoutTables)).isFalse();
+    }
+
+    /** Only lack of space is retried: a compaction that meets a damaged table fails the device. */
+    @Test
+    void damageFoundByACompactionFailsTheDevice() throws IOException {
+        Path ofLog =
+                Images.files(directory, ".sst").stream()
+                        .max(Comparator.comparingLong(table -> table.toFile().length()))
+                        .orElseThrow();
+        Images.flip(ofLog, 100);
+        DeviceConfig config = config(directory).withTickNanos(ModelledDevice.TICK_NANOS);
+        try (TestDevice device = new TestDevice(config)) {
+            // The same log entries again, so that the new tables overlap the damaged one.
+            for (int i = 0; i < 100 * WRITES && device.device.failure().isEmpty(); i++) {
+                device.writeCached(NumberedWrites.write(1 + i % WRITES));
+            }
+            assertThat(device.device.failure().orElseThrow()).contains("Corruption");
+        }
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -61,6 +62,9 @@ final class ModelEpisode {
     private boolean isFilled;
     private boolean damages;
 
+    /** Of each group, so many chunks are written. */
+    private int chunks;
+
     ModelEpisode(SmallDisk disk, long seed, Map<String, Integer> counts) {
         this.disk = disk;
         this.seed = seed;
@@ -79,7 +83,13 @@ final class ModelEpisode {
                 choices.add(step);
             }
         }
-        damages = steps.nextInt(2) == 0;
+        damages = steps.nextInt(3) > 0;
+        // Damage tends to end an episode, so most of those with damage are small and quick.
+        chunks = damages && steps.nextInt(8) > 0 ? 4 : CHUNKS;
+        choices.addAll(
+                damages
+                        ? List.of(Step.KILL, Step.KILL, Step.POWER_CUT)
+                        : List.of(Step.DROP, Step.DROP));
         device = new ModelledDevice(disk.device());
         try {
             for (int i = 0; i < STEPS; i++) {
@@ -103,8 +113,8 @@ final class ModelEpisode {
         trace.add(step.name());
         count(step.name());
         switch (step) {
-            case SMALL_WRITES -> smallWrites(1 + random.nextInt(1200));
-            case LARGE_WRITES -> largeWrites(anyGroup(), 1 + random.nextInt(CHUNKS), isCached());
+            case SMALL_WRITES -> smallWrites(1 + random.nextInt(800));
+            case LARGE_WRITES -> largeWrites(anyGroup(), 1 + random.nextInt(chunks), isCached());
             case TRIMS -> trims();
             case FRAGMENT -> fragment();
             case DROP -> drop();
@@ -147,10 +157,10 @@ final class ModelEpisode {
         }
     }
 
-    private void largeWrites(PgId pg, int chunks, boolean isCached) {
-        int first = random.nextInt(CHUNKS);
-        for (int i = 0; i < chunks; i++) {
-            Place place = new Place(pg, TestDevice.chunk((first + i) % CHUNKS));
+    private void largeWrites(PgId pg, int count, boolean isCached) {
+        int first = random.nextInt(chunks);
+        for (int i = 0; i < count; i++) {
+            Place place = new Place(pg, TestDevice.chunk((first + i) % chunks));
             if (!write(anyWrite(pg, place.range()), isCached)) {
                 return;
             }
@@ -180,9 +190,9 @@ final class ModelEpisode {
 
     /** Frees most pages but no whole region, then writes elsewhere. */
     private void fragment() {
-        largeWrites(anyGroup(), CHUNKS, true);
+        largeWrites(anyGroup(), chunks, true);
         for (PgId pg : GROUPS) {
-            for (int chunk = 0; chunk < CHUNKS; chunk++) {
+            for (int chunk = 0; chunk < chunks; chunk++) {
                 BlockRange most = new BlockRange(TestDevice.chunk(chunk), 16, CHUNK_BLOCKS - 16);
                 if (device.model().checksums().containsKey(new Place(pg, most.chunk()))) {
                     delete(device.trim(pg, most), true);
@@ -190,7 +200,7 @@ final class ModelEpisode {
             }
         }
         pause();
-        largeWrites(anyGroup(), CHUNKS, isCached());
+        largeWrites(anyGroup(), chunks, isCached());
     }
 
     /**
@@ -199,7 +209,7 @@ final class ModelEpisode {
     private void drop() throws IOException {
         PgId pg = anyGroup();
         if (random.nextInt(4) > 0) {
-            largeWrites(pg, 1 + random.nextInt(CHUNKS), true);
+            largeWrites(pg, 1 + random.nextInt(chunks), true);
             largeWrites(anyGroup(), random.nextInt(3), true);
         }
         delete(new StoreOp.DropGroup(pg), false);
@@ -219,12 +229,12 @@ final class ModelEpisode {
 
     /** Gives the background threads a chance to run; no check depends on it. */
     private void pause() {
-        LockSupport.parkNanos((2 + random.nextInt(8)) * TICK_NANOS);
+        LockSupport.parkNanos((4 + random.nextInt(8)) * TICK_NANOS);
     }
 
     private void restart() throws IOException {
         device.close();
-        maybeDamage();
+        maybeDamage(Set.of());
         device.open();
         device.verifyAll();
         device.adoptSurvivingState(); // all is synced now
@@ -234,7 +244,7 @@ final class ModelEpisode {
         disk.kill();
         device.close();
         disk.remount();
-        boolean wasDamaged = maybeDamage();
+        boolean wasDamaged = maybeDamage(Set.of());
         device.open();
         if (!wasDamaged) { // a damaged cached write looks like one that a power cut has torn
             device.verifyAll();
@@ -252,13 +262,14 @@ final class ModelEpisode {
         disk.cutPower();
         device.close();
         disk.remount();
-        maybeDamage();
+        // After a power cut, damage to the last synced commit looks like a torn write.
+        maybeDamage(Set.of(FileDamage.JOURNAL, FileDamage.PAYLOAD));
         device.open();
         device.adoptSurvivingState();
         device.verifyAll();
     }
 
-    private boolean maybeDamage() throws IOException {
+    private boolean maybeDamage(Set<FileDamage> excluded) throws IOException {
         if (!damages || random.nextInt(3) == 0) {
             return false;
         }
@@ -268,6 +279,9 @@ final class ModelEpisode {
                         ? new FileDamage[] {FileDamage.SUPERBLOCK, FileDamage.MANIFEST_TAIL}
                         : FileDamage.values();
         FileDamage damage = kinds[random.nextInt(kinds.length)];
+        if (excluded.contains(damage)) {
+            return false;
+        }
         trace.add(damage + " (" + damage.apply(disk.device(), random) + ")");
         count("damage to " + damage);
         device.onDamaged();
@@ -283,7 +297,7 @@ final class ModelEpisode {
     }
 
     private Place anyPlace() {
-        return new Place(anyGroup(), TestDevice.chunk(random.nextInt(CHUNKS / 8)));
+        return new Place(anyGroup(), TestDevice.chunk(random.nextInt(Math.min(chunks, 16))));
     }
 
     private BlockRange anyRange(Place place, int blocksMax) {

@@ -25,19 +25,29 @@ final class ReserveFile {
 
     private final PreallocatedFile file;
     private final long target;
+    private final long keptForOpen;
+
+    /** What the file had of that when this start began. */
+    private final long foundForOpen;
 
     ReserveFile(DeviceConfig config) throws IOException {
         this.file = new PreallocatedFile(config.directory().resolve(FILE));
         this.target = Math.min(config.reserveBytes() / RESERVE_PART, BYTES_MAX);
+        this.keptForOpen = Math.min(KEPT_FOR_OPEN_BYTES, target / 2);
+        this.foundForOpen = Math.min(keptForOpen, file.bytes());
     }
 
     long bytes() {
         return file.bytes();
     }
 
-    /** Grows towards its full size by at most {@code availableBytes}. */
-    void refill(long availableBytes) throws IOException {
-        file.growTo(Math.min(target, bytes() + availableBytes));
+    /**
+     * Grows towards its full size as far as space is plentiful. What this start has used of the
+     * part for starts is taken back from any free space, so that restarts do not use it up.
+     */
+    void refill(SpaceGauge gauge) throws IOException {
+        long takenBack = Math.min(foundForOpen, bytes() + gauge.space().fileSystem().freeBytes());
+        file.growTo(Math.max(takenBack, Math.min(target, bytes() + gauge.growableBytes())));
     }
 
     /** Releases enough to open RocksDB once; false if nothing is left. */
@@ -47,7 +57,6 @@ final class ReserveFile {
 
     /** Releases up to {@code wantedBytes} for a flush; false if nothing can be spared. */
     boolean releaseForFlush(long wantedBytes) throws IOException {
-        long kept = Math.min(KEPT_FOR_OPEN_BYTES, target / 2);
-        return file.shrinkTo(Math.max(kept, bytes() - wantedBytes));
+        return file.shrinkTo(Math.max(keptForOpen, bytes() - wantedBytes));
     }
 }

@@ -140,7 +140,7 @@ public final class RocksDevice implements ChunkDevice {
         }
         payloads.onMarked(sizes.encode());
         gauge.refresh(); // what is free for payloads is known only now
-        reserve.refill(gauge.growableBytes());
+        reserve.refill(gauge);
         gauge.refresh();
         PackedBlocks packed =
                 new PackedBlocks(

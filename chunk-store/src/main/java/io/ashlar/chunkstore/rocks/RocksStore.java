@@ -174,7 +174,7 @@ public final class RocksStore implements AutoCloseable {
 
     private static long manifestStepBytes(DeviceConfig config) {
         long free = config.directory().toFile().getUsableSpace();
-        return Math.clamp(free / 4, MANIFEST_STEP_BYTES_MIN, MANIFEST_STEP_BYTES_MAX);
+        return Math.clamp(free / 16, MANIFEST_STEP_BYTES_MIN, MANIFEST_STEP_BYTES_MAX);
     }
 
     /** Refuses a database that lacks a table file, or has one of the wrong size. */

@@ -14,6 +14,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,13 +124,19 @@ final class RoomMaker {
                     moveWhatLives();
                 }
             } catch (RocksDBException | IOException | RuntimeException e) {
-                if (NoSpace.isCauseOf(e)) {
+                if (NoSpace.isCauseOf(e) || isTooLarge(e)) {
                     LOG.debug("no space for a compaction; will retry: {}", e.getMessage());
                 } else if (!isClosed()) {
                     failure.set("compacting failed: " + e, e);
                 }
             }
         }
+    }
+
+    /** RocksDB's "compaction too large" has a status code that its Java binding does not know. */
+    private static boolean isTooLarge(Exception e) {
+        Status status = e instanceof RocksDBException rocks ? rocks.getStatus() : null;
+        return status != null && status.getCode() == Status.Code.Undefined;
     }
 
     private void compactRequested() throws RocksDBException, IOException {

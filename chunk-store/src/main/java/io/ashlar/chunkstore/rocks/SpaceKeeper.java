@@ -19,9 +19,7 @@ import org.slf4j.LoggerFactory;
 final class SpaceKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
 
-    /** So many free pages stay in the payload file, in bytes, and as a part of what is taken. */
-    private static final long KEPT_BYTES_MIN = 64L << 20;
-
+    /** While space is plentiful, free pages up to this part of the used ones stay allocated. */
     private static final int KEPT_PART = 4;
 
     /** A flush that is bound to fail takes all free space for a moment, so it is tried rarely. */
@@ -109,14 +107,13 @@ final class SpaceKeeper {
         if (isStalled) {
             retryFlush();
         } else {
-            reserve.refill(gauge.growableBytes());
+            reserve.refill(gauge);
         }
     }
 
     private void releasePages() throws IOException {
         payloads.release();
-        long plenty = Math.max(KEPT_BYTES_MIN, payloads.usedBytes() / KEPT_PART);
-        long kept = gauge.spareBytes() + (gauge.isScarce() ? 0 : plenty);
+        long kept = gauge.spareBytes() + (gauge.isScarce() ? 0 : payloads.usedBytes() / KEPT_PART);
         if (payloads.freeBytes() > kept) {
             payloads.requestRelease(kept);
             nudge.run();
