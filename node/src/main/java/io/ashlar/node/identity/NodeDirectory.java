@@ -1,5 +1,6 @@
 package io.ashlar.node.identity;
 
+import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
@@ -187,10 +188,10 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public synchronized void noteFailure(DeviceId device, String reason) {
         try {
-            Map<String, String> known = failures.exists() ? failures.read() : Map.of();
-            if (known.containsKey(device.toString())) {
+            if (failureOf(device).isPresent()) {
                 return;
             }
+            Map<String, String> known = failures.exists() ? failures.read() : Map.of();
             Map<String, String> updated = new LinkedHashMap<>(known);
             String line = reason.lines().findFirst().orElse("");
             updated.put(
@@ -202,11 +203,12 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /** Why a device is not used any more, if it has failed. */
+    /** Why a device is not used any more, if it has failed. Lack of space is no such reason. */
     public Optional<String> failureOf(DeviceId device) {
         try {
             return failures.exists()
                     ? Optional.ofNullable(failures.read().get(device.toString()))
+                            .filter(reason -> !RocksChunkDevice.mayOpenAgainAfter(reason))
                     : Optional.empty();
         } catch (IOException e) {
             throw diskProblem(directory, e);

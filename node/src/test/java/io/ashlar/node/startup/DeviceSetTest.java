@@ -109,6 +109,32 @@ class DeviceSetTest {
         assertThat(home.resolve("one/db")).isDirectory();
     }
 
+    /** Earlier versions recorded a device as failed when RocksDB ran out of space. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "the index cannot be written: org.rocksdb.RocksDBException: a background error, as"
+                        + " the file LOG says",
+                "writing failed: org.rocksdb.RocksDBException: While appending to file:"
+                        + " /srv/disk1/db/000031.blob: No space left on device"
+            })
+    void aDeviceWhoseIndexRanOutOfSpaceOpensAgain(String reason) {
+        DeviceId first;
+        try (DeviceSet devices = open()) {
+            first = devices.all().getFirst().id();
+        }
+        directory.noteFailure(first, reason);
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(2);
+        }
+        // A failed fsync of the payload file is final, whatever its error number.
+        directory.noteFailure(
+                first, "writing failed: java.io.IOException: No space left on device");
+        try (DeviceSet devices = open()) {
+            assertThat(devices.working()).hasSize(1);
+        }
+    }
+
     /** Protects what is on a failed disk: it makes room, and stays. */
     @Test
     void aReplacedDeviceIsSetAsideAndTheNewOneIsUsed() throws IOException {
