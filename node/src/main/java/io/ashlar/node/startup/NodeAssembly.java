@@ -149,6 +149,7 @@ public final class NodeAssembly implements AutoCloseable {
                                 configuration.metadataDirectory(),
                                 configuration.cluster(),
                                 configuration.node()));
+        opened("metadata reserve", new MetadataReserve(configuration.metadataDirectory()));
         DeviceSet devices =
                 opened(
                         "devices",

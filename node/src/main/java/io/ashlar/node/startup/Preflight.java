@@ -38,7 +38,9 @@ final class Preflight {
                     port(configuration, "nvmeDiscovery", nvme.discovery());
                 });
         Path metadata = configuration.metadataDirectory();
-        space(configuration, "metadataDirectory", metadata, METADATA_BYTES_MIN);
+        boolean hasReserve = MetadataReserve.releaseForStart(metadata);
+        long bytesMin = hasReserve ? MetadataReserve.FREE_BYTES_MIN : METADATA_BYTES_MIN;
+        space(configuration, "metadataDirectory", metadata, bytesMin);
     }
 
     private static void port(NodeConfiguration configuration, String key, HostPort address) {
