@@ -207,9 +207,10 @@ final class ModelEpisode {
      * Drops a group, often with cached writes of it and of others outstanding, and a crash after.
      */
     private void drop() throws IOException {
-        PgId pg = anyGroup();
+        // Mostly of the plain pool and larger than a region, so that holes are punched.
+        PgId pg = random.nextInt(2) == 0 ? anyGroup() : GROUPS.getFirst();
         if (random.nextInt(4) > 0) {
-            largeWrites(pg, 1 + random.nextInt(chunks), true);
+            largeWrites(pg, Math.min(chunks, 20 + random.nextInt(50)), true);
             largeWrites(anyGroup(), random.nextInt(3), true);
         }
         delete(new StoreOp.DropGroup(pg), false);

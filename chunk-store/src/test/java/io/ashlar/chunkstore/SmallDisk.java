@@ -88,9 +88,12 @@ final class SmallDisk implements AutoCloseable {
         }
     }
 
-    /** Deletes what {@link #fill} wrote. */
+    /** Deletes what {@link #fill} wrote, so that no power cut brings it back. */
     void removeFiller() throws IOException {
         Files.deleteIfExists(root.resolve("filler"));
+        try (FileChannel directory = FileChannel.open(root)) {
+            directory.force(true);
+        }
     }
 
     /** Leaves the files as a killed process would: the page cache survives, no later write does. */
