@@ -13,6 +13,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,8 +87,8 @@ final class LargeDeviceBenchmark implements Callable<Integer> {
             throws IOException, RocksDBException, InterruptedException {
         System.out.printf("%n%d GiB of data in %d groups%n", gib, GROUPS.size());
         row("index on disk", SyntheticDevice.create(config, GROUPS, (long) gib << 30) / MIB, "MiB");
-        long heapBefore = liveHeapBytes();
         open(config, "start without a page map").close();
+        long heapBefore = liveHeapBytes();
         try (ChunkDevice device = open(config, "start")) {
             row("heap after the start", (liveHeapBytes() - heapBefore) / MIB, "MiB");
             dropAllGroups(device);
@@ -148,10 +149,12 @@ final class LargeDeviceBenchmark implements Callable<Integer> {
     }
 
     private static long liveHeapBytes() {
-        var memory = ManagementFactory.getMemoryMXBean();
-        memory.gc();
-        memory.gc(); // collects what the first one's cleaners released
-        return memory.getHeapMemoryUsage().getUsed();
+        ManagementFactory.getMemoryMXBean().gc();
+        // The current usage would include whole allocation buffers that threads have taken since.
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     private static void row(String what, double value, String unit) {
