@@ -89,13 +89,13 @@ public sealed interface PgRequest {
 
     /**
      * Asks in which blocks some chunks of a snapshot may differ from another one, or which it has.
-     * Nothing is read for it, so more may be told than is so, and never less. Answered with what
-     * {@link ChunkChanges#decode} takes; chunks without changes are left out.
+     * Nothing is read for it, so more may be told than is so, and never less. Answered with a
+     * {@link ChunkPage}.
      *
      * @param chunk the first one, in the newest layer of the snapshot; or in the volume's newest,
      *     which makes sense if nobody writes to it
-     * @param count how many chunks, at most {@link ChunkChanges#CHUNKS_MAX}: it, and those that
-     *     follow it in this group
+     * @param count how many chunks: it, and those that follow it in this group. The page ends
+     *     earlier if more than {@link ChunkPage#CHUNKS_MAX} of them are allocated
      * @param since the same chunk in the newest layer of the snapshot that it is compared with,
      *     perhaps of another volume whose chunks lie alike; empty for all that is there
      */

@@ -12,6 +12,7 @@ import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import java.time.Duration;
@@ -273,26 +274,29 @@ final class SnapshotContents {
      */
     private record Page(SortedMap<Long, ChunkChanges> chunks, long end) {}
 
-    /** Asks every group about its next chunks, all at the same time. */
+    /**
+     * Asks all groups in parallel for their next allocated chunks. The page ends where the first of
+     * them had to stop.
+     */
     private Page look(ControlState state, Found found, long offset, Question question) {
         VolumeRecord volume = found.volume();
         int chunkBytes = volume.chunkBytes();
         Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
         int groups = pool.pgCount();
         long first = offset / chunkBytes;
-        long all = (found.bytes() + chunkBytes - 1) / chunkBytes;
-        long end = Math.min(all, first + (long) groups * ChunkChanges.CHUNKS_MAX);
+        long end = Math.ceilDiv(found.bytes(), chunkBytes);
         List<CompletableFuture<PgReply>> asked = new ArrayList<>();
         for (long chunk = first; chunk < Math.min(end, first + groups); chunk++) {
-            int count = (int) ((end - chunk + groups - 1) / groups);
+            int count = ChunkPage.count(chunk, end, groups);
             asked.add(ask(question.about(volume.placementGroup(chunk, pool), chunk, count)));
         }
         TreeMap<Long, ChunkChanges> chunks = new TreeMap<>();
         for (CompletableFuture<PgReply> each : asked) {
-            ChunkChanges.decode(done(await(each)).data())
-                    .forEach(chunk -> chunks.put(chunk.index(), chunk));
+            ChunkPage page = ChunkPage.decode(done(await(each)).data());
+            page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
+            end = Math.min(end, page.next());
         }
-        return new Page(chunks, Math.min(end * chunkBytes, found.bytes()));
+        return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
     }
 
     // ---- what it contains

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.StageTimes;
@@ -21,6 +23,7 @@ import io.ashlar.node.FakeSnapshots;
 import io.ashlar.node.Fixtures;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.ScrubStatus;
@@ -45,7 +48,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -67,11 +72,16 @@ class ApiFixture {
     /** What was written by imports. */
     final List<IoRequest> imported = new ArrayList<>();
 
-    /** Whether volumes differ from their snapshots, in the fourth block of the second chunk. */
+    /** Whether volumes differ from their snapshots, in block 3 of {@link #changedChunks}. */
     boolean isChanged;
+
+    final SortedSet<Long> changedChunks = new TreeSet<>(Set.of(1L));
 
     /** How long it takes to look at a part of a snapshot. */
     long lookNanos;
+
+    /** How many list requests the placement groups have received. */
+    int listRequests;
 
     private final AtomicLong clockNanos = new AtomicLong(7_000_000_000L);
 
@@ -219,19 +229,34 @@ class ApiFixture {
                     return () -> {};
                 }
                 clockNanos.addAndGet(lookNanos);
-                BitSet blocks = new BitSet();
-                blocks.set(3);
-                long chunk =
-                        request instanceof PgRequest.ListOwn own
-                                ? own.chunk().index()
-                                : ((PgRequest.ListChanges) request).chunk().index();
-                var changes = List.of(new ChunkChanges(chunk, blocks, new BitSet()));
-                done.accept(
-                        new PgReply.Done(
-                                ChunkChanges.encode(isChanged && chunk == 1 ? changes : List.of()),
-                                new int[0]));
+                listRequests++;
+                ChunkPage page =
+                        switch (request) {
+                            case PgRequest.ListOwn own -> page(own.pg(), own.chunk(), own.count());
+                            case PgRequest.ListChanges list ->
+                                    page(list.pg(), list.chunk(), list.count());
+                            default -> throw new AssertionError(request);
+                        };
+                done.accept(new PgReply.Done(page.encode(), new int[0]));
                 return () -> {};
             };
+        }
+
+        private ChunkPage page(PgId pg, ChunkId first, int count) {
+            int groups = metadata.state().pools().get(pg.pool()).pgCount();
+            long end = first.index() + (long) count * groups;
+            BitSet blocks = new BitSet();
+            blocks.set(3);
+            List<ChunkChanges> changes = new ArrayList<>();
+            for (long chunk : changedChunks.subSet(first.index(), end)) {
+                if (isChanged && (chunk - first.index()) % groups == 0) {
+                    if (changes.size() == ChunkPage.CHUNKS_MAX) {
+                        return new ChunkPage(changes, chunk);
+                    }
+                    changes.add(new ChunkChanges(chunk, blocks, new BitSet()));
+                }
+            }
+            return new ChunkPage(changes, end);
         }
 
         @Override

@@ -16,7 +16,7 @@ import io.netty.buffer.ByteBufAllocator;
  */
 final class PeerFrame {
     static final int MAGIC = 0x4153484C;
-    static final int VERSION = 3;
+    static final int VERSION = 4;
     static final int HEADER_BYTES = 32;
 
     /** Types below are the transport's own. */

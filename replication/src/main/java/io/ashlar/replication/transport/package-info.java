@@ -14,7 +14,7 @@
  *
  * <pre>
  *  0  magic          4   0x4153484C, "ASHL"
- *  4  version        2   of types and bodies; now 2
+ *  4  version        2   of types and bodies; now 4
  *  6  type           2   below
  *  8  self-checked   4   bytes at the end of the body with checksums of their own
  * 12  body length    4   bytes

@@ -10,7 +10,6 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
-import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -182,7 +181,7 @@ public sealed interface RequestMessage extends PeerMessage {
 
         private static int readChunkCount(ByteBuf in) {
             int count = Wire.readInt(in);
-            if (count <= 0 || count > ChunkChanges.CHUNKS_MAX) {
+            if (count <= 0) {
                 throw new WireFormatException("a question about " + count + " chunks");
             }
             return count;

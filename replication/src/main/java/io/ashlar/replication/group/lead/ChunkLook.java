@@ -7,6 +7,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ final class ChunkLook {
     private final Set<VolumeId> volumes;
     private final Question question;
     private final List<ChunkChanges> answers = new ArrayList<>();
+    private int examined;
 
     /**
      * @param volume whose chunks they are
@@ -64,30 +67,20 @@ final class ChunkLook {
     /**
      * Looks at some of the group's chunks, with a rest after each while hosts wait; also beyond the
      * end of the volume, which a snapshot may exceed. Those of which nobody has anything cost
-     * nothing, however many they are.
+     * nothing, however many they are, and do not count towards the size of the page.
      */
-    void list(long index, int count, Consumer<List<ChunkChanges>> done) {
-        Pool pool = group.view().pools().get(volume.pool());
-        if (count == 0 || pool == null) {
-            done.accept(answers);
-            return;
-        }
+    void list(long index, int count, Consumer<ChunkPage> done) {
+        Pool pool = Objects.requireNonNull(group.view().pools().get(volume.pool()), "a pool");
+        int step = pool.pgCount();
+        skipUnallocated(index, index + (long) count * step, step, done);
+    }
+
+    private void skipUnallocated(long index, long end, int step, Consumer<ChunkPage> done) {
         nextHeld(
                 index,
                 new ArrayDeque<>(volumes),
-                Long.MAX_VALUE,
-                held -> {
-                    long free = Math.ceilDiv(held - index, pool.pgCount());
-                    if (free >= count) {
-                        done.accept(answers);
-                    } else {
-                        lookOn(
-                                index + free * pool.pgCount(),
-                                count - (int) free,
-                                pool.pgCount(),
-                                done);
-                    }
-                });
+                end,
+                held -> lookOn(index + Math.ceilDiv(held - index, step) * step, end, step, done));
     }
 
     /** Finds the first chunk from this one on of which any of the volumes has something here. */
@@ -112,9 +105,9 @@ final class ChunkLook {
                         });
     }
 
-    private void lookOn(long index, int count, int step, Consumer<List<ChunkChanges>> done) {
-        if (count == 0) {
-            done.accept(answers);
+    private void lookOn(long index, long end, int step, Consumer<ChunkPage> done) {
+        if (index >= end || examined == ChunkPage.CHUNKS_MAX) {
+            done.accept(new ChunkPage(answers, index));
             return;
         }
         long began = environment.clock().nanos();
@@ -129,9 +122,10 @@ final class ChunkLook {
                                 began,
                                 () -> {
                                     if (found.values().stream().anyMatch(ChunkLook::isHeld)) {
-                                        lookOn(index + step, count - 1, step, done);
+                                        examined++;
+                                        lookOn(index + step, end, step, done);
                                     } else {
-                                        list(index + step, count - 1, done);
+                                        skipUnallocated(index + step, end, step, done);
                                     }
                                 }));
     }

@@ -161,14 +161,13 @@ final class SnapshotRequests {
         look.list(
                 of.getFirst().index(),
                 count,
-                changes ->
+                page ->
                         requests.finish(
                                 request,
                                 of.stream().anyMatch(each -> shownBy(each).isEmpty())
                                                 || group.isForeign(volume.id())
                                         ? new PgReply.Refused("a snapshot was deleted")
-                                        : new PgReply.Done(
-                                                ChunkChanges.encode(changes), new int[0])));
+                                        : new PgReply.Done(page.encode(), new int[0])));
     }
 
     private boolean isYetToCome(ChunkId chunk) {

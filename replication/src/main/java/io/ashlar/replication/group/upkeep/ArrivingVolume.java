@@ -15,6 +15,7 @@ import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.group.blocks.Lead;
@@ -227,25 +228,24 @@ public final class ArrivingVolume implements Upkeep {
         }
 
         private void list(long first) {
+            int groups = pool(record().pool()).pgCount();
             ask(
                     new PgRequest.ListChanges(
                             there(first),
                             new ChunkId(volume, move.copying(), first),
-                            ChunkChanges.CHUNKS_MAX,
+                            ChunkPage.count(first, record().chunkCountOfAll(), groups),
                             move.copied() == 0
                                     ? Optional.empty()
                                     : Optional.of(new ChunkId(volume, move.copied(), first))),
                     done -> {
-                        for (ChunkChanges chunk : ChunkChanges.decode(done.data())) {
+                        ChunkPage page = ChunkPage.decode(done.data());
+                        for (ChunkChanges chunk : page.chunks()) {
                             if (isHere(chunk.index())) {
                                 add(chunk.index(), chunk.data(), false);
                                 add(chunk.index(), chunk.zeros(), true);
                             }
                         }
-                        pages.addFirst(
-                                first
-                                        + (long) ChunkChanges.CHUNKS_MAX
-                                                * pool(record().pool()).pgCount());
+                        pages.addFirst(page.next());
                         goOn();
                     });
         }
