@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.buffers.DataReader;
 import io.helidon.common.buffers.DataWriter;
+import io.helidon.common.concurrency.limits.Limit;
 import io.helidon.common.socket.HelidonSocket;
 import io.helidon.common.socket.PeerInfo;
 import io.helidon.webserver.ConnectionContext;
@@ -15,6 +16,7 @@ import io.helidon.webserver.spi.ServerConnection;
 import io.helidon.webserver.spi.ServerConnectionSelector;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -57,7 +59,31 @@ final class OlderHttp implements ServerConnectionSelector {
 
     @Override
     public ServerConnection connection(ConnectionContext context) {
-        return http.connection(new Translated(context));
+        ClientInput input = new ClientInput(context.dataReader());
+        return new WithInput(http.connection(new Translated(context, input)), input);
+    }
+
+    /** A connection whose handlers can reach its {@link ClientInput}. */
+    private record WithInput(ServerConnection connection, ClientInput input)
+            implements ServerConnection {
+        @Override
+        public void handle(Limit limit) throws InterruptedException {
+            ScopedValue.where(ClientInput.CURRENT, input)
+                    .call(() -> {
+                        connection.handle(limit);
+                        return null;
+                    });
+        }
+
+        @Override
+        public Duration idleTime() {
+            return connection.idleTime();
+        }
+
+        @Override
+        public void close(boolean interrupt) {
+            connection.close(interrupt);
+        }
     }
 
     /**
@@ -130,12 +156,14 @@ final class OlderHttp implements ServerConnectionSelector {
     /** A connection whose first request may be an old one. */
     private static final class Translated implements ConnectionContext {
         private final ConnectionContext plain;
+        private final ClientInput input;
         private final DataReader reader;
         private boolean hasBegun;
         private long left = Long.MAX_VALUE;
 
-        Translated(ConnectionContext plain) {
+        Translated(ConnectionContext plain, ClientInput input) {
             this.plain = plain;
+            this.input = input;
             this.reader = DataReader.create(this::next);
         }
 
@@ -144,7 +172,7 @@ final class OlderHttp implements ServerConnectionSelector {
             if (left <= 0) {
                 return null;
             }
-            byte[] bytes = read();
+            byte[] bytes = input.read();
             while (!hasBegun) {
                 Beginning beginning = translate(bytes, host());
                 if (beginning != null) {
@@ -152,18 +180,13 @@ final class OlderHttp implements ServerConnectionSelector {
                     left = beginning.left();
                     return beginning.bytes();
                 }
-                byte[] more = read();
+                byte[] more = input.read();
                 int before = bytes.length;
                 bytes = Arrays.copyOf(bytes, before + more.length);
                 System.arraycopy(more, 0, bytes, before, more.length);
             }
             left -= left == Long.MAX_VALUE ? 0 : bytes.length;
             return bytes;
-        }
-
-        private byte[] read() {
-            plain.dataReader().ensureAvailable();
-            return plain.dataReader().readBytes(plain.dataReader().available());
         }
 
         private String host() {

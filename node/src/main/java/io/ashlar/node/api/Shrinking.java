@@ -68,6 +68,15 @@ final class Shrinking {
     }
 
     private ControlState shrink(VolumeRecord volume, long bytes, String keep) {
+        if (!ChangeRequest.isTrialNow() && ClientInput.isCurrentClosed()) {
+            throw new ApiException(
+                    409,
+                    "client_gone",
+                    "the client closed its connection, so volume "
+                            + volume.name()
+                            + " keeps its size",
+                    "try again, and keep the connection open until the response arrives");
+        }
         long millis = System.currentTimeMillis();
         return snapshots.change(
                 List.of(volume),

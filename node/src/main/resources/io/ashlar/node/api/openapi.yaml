@@ -482,7 +482,8 @@ paths:
         path, and use the new size when they have looked at all of theirs. A smaller size is
         refused (`invalid`) unless `shrink` is set. Then the volume shrinks if it has no
         data beyond the new end (else `holds_data`, `too_much` to look through, or `written`
-        meanwhile), or in any case with `discardData`.
+        meanwhile), or in any case with `discardData`. It keeps its size if the client closes
+        its connection before the change is submitted (`client_gone`).
       x-ashlar-verbs: [volume resize]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ResizeVolume'}}}}
       responses:

@@ -18,9 +18,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiServerTest {
     private final HttpClient client = HttpClient.newHttpClient();
+    private final ApiFixture fixture = new ApiFixture();
     private ApiServer server;
     private String base;
 
@@ -32,7 +35,7 @@ class ApiServerTest {
         }
         server =
                 ApiServer.start(
-                        new ApiFixture().api,
+                        fixture.api,
                         new BootTimeClock(),
                         new HostPort("127.0.0.1", port),
                         ApiServer.CONNECTIONS_MAX);
@@ -99,6 +102,57 @@ class ApiServerTest {
             socket.setSoTimeout(10_000);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Protects a host from a shrink that its administrator has interrupted. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesNotShrinkAfterTheClientHasClosedItsConnection(boolean discardData) throws Exception {
+        fixture.create("{\"name\": \"db\", \"size\": \"1GiB\"}");
+        String body =
+                "{\"size\": \"4MiB\", \"shrink\": true, \"discardData\": " + discardData + "}";
+        String head = "PATCH /v1/volumes/db HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: ";
+        try (Socket socket = new Socket("127.0.0.1", server.port())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream()
+                    .write(
+                            (head + body.length() + "\r\n\r\n" + body)
+                                    .getBytes(StandardCharsets.UTF_8));
+            // The node sees the same FIN as after Ctrl-C, and the test can still read the response.
+            socket.shutdownOutput();
+            assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .startsWith("HTTP/1.1 409")
+                    .contains("client_gone");
+        }
+        var volume = fixture.metadata.state().volumeNamed("db").orElseThrow();
+        assertThat(volume.bytes()).isEqualTo(1 << 30);
+        assertThat(volume.layers().copyPoints()).isEmpty();
+        assertThat(volume.layers().snapshots()).isEmpty();
+    }
+
+    /** Protects the next request on a connection that was watched during a shrink. */
+    @Test
+    void keepsTheConnectionUsableAfterAShrink() throws Exception {
+        fixture.create("{\"name\": \"db\", \"size\": \"1GiB\"}");
+        try (Socket socket = new Socket("127.0.0.1", server.port())) {
+            socket.setSoTimeout(60_000);
+            for (int mebibytes : List.of(12, 8, 4)) {
+                String body = "{\"size\": \"" + mebibytes + "MiB\", \"shrink\": true}";
+                String request =
+                        "PATCH /v1/volumes/db HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: "
+                                + body.length()
+                                + "\r\n\r\n"
+                                + body;
+                socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                StringBuilder response = new StringBuilder();
+                while (response.indexOf("\"bytes\":" + (mebibytes << 20)) < 0) {
+                    int next = socket.getInputStream().read();
+                    assertThat(next).as("after %s", response).isNotNegative();
+                    response.append((char) next);
+                }
+                assertThat(response).contains("HTTP/1.1 200");
+            }
         }
     }
 
