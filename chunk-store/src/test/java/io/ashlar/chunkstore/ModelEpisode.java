@@ -210,7 +210,8 @@ final class ModelEpisode {
         // Mostly of the plain pool and larger than a region, so that holes are punched.
         PgId pg = random.nextInt(2) == 0 ? anyGroup() : GROUPS.getFirst();
         if (random.nextInt(4) > 0) {
-            largeWrites(pg, Math.min(chunks, 20 + random.nextInt(50)), true);
+            largeWrites(pg, Math.min(chunks, 16 + random.nextInt(32)), false);
+            largeWrites(pg, Math.min(chunks, 4 + random.nextInt(11)), true);
             largeWrites(anyGroup(), random.nextInt(3), true);
         }
         delete(new StoreOp.DropGroup(pg), false);

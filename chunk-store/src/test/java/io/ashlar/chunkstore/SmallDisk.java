@@ -42,7 +42,7 @@ final class SmallDisk implements AutoCloseable {
         assumeTrue(
                 Files.isWritable(Path.of("/dev/loop-control"))
                         && execute("mount", "-t", "tmpfs", "-o", size, "tmpfs", disk.memory)
-                                .isEmpty(),
+                                .isSuccess(),
                 "needs root and loop devices");
         try {
             try (RandomAccessFile file = new RandomAccessFile(disk.image.toFile(), "rw")) {
@@ -58,8 +58,15 @@ final class SmallDisk implements AutoCloseable {
     }
 
     private void mountImage() throws IOException {
-        run("mount", "-o", "loop", image, root);
-        isMounted = true;
+        // Always a new loop device. "mount -o loop" would reuse one that another mount namespace
+        // still holds, and with it the file system that was shut down.
+        String loop = run("losetup", "--find", "--show", image).strip();
+        try {
+            run("mount", loop, root);
+            isMounted = true;
+        } finally {
+            run("losetup", "--detach", loop); // takes effect when it is unmounted
+        }
     }
 
     /** A directory on the file system for a device. */
@@ -138,19 +145,22 @@ final class SmallDisk implements AutoCloseable {
         mountImage();
     }
 
-    private static void run(Object... command) throws IOException {
-        assertThat(execute(command)).as("%s", command[0]).isEmpty();
+    private record Result(boolean isSuccess, String output) {}
+
+    private static String run(Object... command) throws IOException {
+        Result result = execute(command);
+        assertThat(result.isSuccess()).as("%s: %s", command[0], result.output()).isTrue();
+        return result.output();
     }
 
-    /** Returns the command's complaint, which is empty if it succeeded. */
-    private static String execute(Object... command) throws IOException {
+    private static Result execute(Object... command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder().redirectErrorStream(true);
         for (Object argument : command) {
             builder.command().add(argument.toString());
         }
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return process.onExit().join().exitValue() == 0 ? "" : "failed: " + output;
+        return new Result(process.onExit().join().exitValue() == 0, output);
     }
 
     @Override
