@@ -118,6 +118,17 @@ class NvmeTargetTest {
         }
     }
 
+    /** Protects hosts from discards so large that they pass the age bound and never end. */
+    @Test
+    void reportsDiscardLimits() throws IOException {
+        try (HostQueue admin = admin(false, false)) {
+            ByteBuffer limits = le(admin.identify(6, 0).data());
+            assertThat(limits.get(3)).as("DMRL").isEqualTo((byte) 16);
+            assertThat(limits.getInt(4)).as("DMRSL").isEqualTo(16_384);
+            assertThat(limits.getLong(8)).as("DMSL").isEqualTo(16_384);
+        }
+    }
+
     /** Protects newer data from delayed writes: only a host that got the event answers a ping. */
     @ParameterizedTest
     @CsvSource({"1", "3"})

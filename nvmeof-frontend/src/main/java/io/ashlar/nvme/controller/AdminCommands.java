@@ -2,6 +2,7 @@ package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Payload;
 import io.ashlar.nvme.command.IdentifyController;
+import io.ashlar.nvme.command.IdentifyNvmController;
 import io.ashlar.nvme.command.NamespaceList;
 import io.ashlar.nvme.command.Opcodes;
 import io.ashlar.nvme.command.Status;
@@ -106,7 +107,7 @@ final class AdminCommands {
             }
             case CONTROLLER_OF_COMMAND_SET -> {
                 if (isNvm) {
-                    command.succeedWith(Payload.zeros(STRUCTURE_BYTES)); // no further limits
+                    command.succeedWith(IdentifyNvmController.encode());
                 } else {
                     command.fail(Status.INVALID_FIELD);
                 }
