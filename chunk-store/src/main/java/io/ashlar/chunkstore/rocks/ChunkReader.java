@@ -26,6 +26,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /** Reads the contents of chunks. For reader threads, each with a scratch of its own. */
 final class ChunkReader {
@@ -325,6 +326,18 @@ final class ChunkReader {
             }
         }
         return chunks;
+    }
+
+    /** Whether the chunk has any block. The bound keeps the seek off other chunks' tombstones. */
+    boolean hasAnyBlock(PgId pg, ChunkId chunk) throws RocksDBException {
+        byte[] end = Keys.afterChunk(pg, chunk);
+        try (Slice bound = new Slice(end);
+                ReadOptions bounded = new ReadOptions(readOptions).setIterateUpperBound(bound);
+                RocksIterator units = db.newIterator(family, bounded)) {
+            return firstFrom(units, Keys.block(pg, chunk, 0))
+                    .filter(key -> Arrays.compareUnsigned(key, end) < 0)
+                    .isPresent();
+        }
     }
 
     /** The groups that have chunks. */

@@ -17,6 +17,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 
 /**
  * Which blocks each layer of a chunk has (docs/protocol.md, "Layers"), so that a reader finds the
@@ -131,13 +132,13 @@ final class Covers {
             throws RocksDBException {
         NavigableMap<Long, BitSet> covers = new TreeMap<>();
         byte[] end = Keys.cover(pg, new ChunkId(volume, last, index));
-        try (RocksIterator iterator = db.newIterator(family, readOptions)) {
+        // The bound is exclusive. Without it, the seek would scan the tombstones of later chunks.
+        try (Slice bound = new Slice(java.util.Arrays.copyOf(end, end.length + 1));
+                ReadOptions bounded = new ReadOptions(readOptions).setIterateUpperBound(bound);
+                RocksIterator iterator = db.newIterator(family, bounded)) {
             iterator.seek(Keys.cover(pg, new ChunkId(volume, first, index)));
             while (iterator.isValid()) {
                 byte[] key = iterator.key();
-                if (java.util.Arrays.compareUnsigned(key, end) > 0) {
-                    break;
-                }
                 covers.put(
                         Keys.layerOfCover(key),
                         BitSet.valueOf(Seal.open(WHAT, key, iterator.value())));

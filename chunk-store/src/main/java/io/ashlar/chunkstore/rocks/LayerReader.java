@@ -88,7 +88,7 @@ final class LayerReader {
     /** See {@link io.ashlar.chunkstore.ChunkDevice#layers}. */
     ChunkLayers layers(PgId pg, VolumeId volume, long index) throws RocksDBException {
         ChunkId first = new ChunkId(volume, ChunkId.FIRST_LAYER, index);
-        boolean hasFirst = chunks.chunks(pg, ChunkId.before(volume, index), 1).contains(first);
+        boolean hasFirst = chunks.hasAnyBlock(pg, first);
         return new ChunkLayers(
                 hasFirst, covers.of(pg, volume, index, ChunkId.FIRST_LAYER + 1, Long.MAX_VALUE));
     }
