@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.setup.InitCommand;
 import io.ashlar.common.ByteSize;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -9,7 +10,10 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar cluster}. */
-@Command(name = "cluster", description = "Show and change settings of the whole cluster.")
+@Command(
+        name = "cluster",
+        description = "Set up a cluster; show and change its settings.",
+        subcommands = InitCommand.class)
 final class ClusterCommand {
     @Command(name = "show", description = "Show the settings.")
     void show(@Mixin Connection connection) {

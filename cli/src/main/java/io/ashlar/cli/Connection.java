@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import io.ashlar.cli.setup.NodeFile;
 import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +25,8 @@ final class Connection {
             names = "--api",
             paramLabel = "URL",
             description =
-                    "Nodes to ask, separated by commas. Default: $ASHLAR_API, else those of the"
-                            + " development cluster.")
+                    "Nodes to ask, separated by commas. Default: $ASHLAR_API, else the"
+                            + " development cluster, then this machine's node.")
     private String api = "";
 
     @Option(
@@ -41,7 +42,8 @@ final class Connection {
                         ? api
                         : fromEnvironment != null && !fromEnvironment.isBlank()
                                 ? fromEnvironment
-                                : ApiClient.DEFAULT_URLS;
+                                : ApiClient.DEFAULT_URLS
+                                        + NodeFile.localApi().map(local -> "," + local).orElse("");
         return new ApiClient(urls);
     }
 

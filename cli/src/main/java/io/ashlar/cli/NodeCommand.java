@@ -2,6 +2,8 @@ package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.cli.setup.JoinCommand;
+import io.ashlar.cli.setup.RunCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -13,7 +15,8 @@ import tools.jackson.databind.JsonNode;
 /** {@code ashlar node}. */
 @Command(
         name = "node",
-        description = "List, show, label, cordon, drain, rebuild, replace and remove nodes.")
+        description = "Set up, run, list, drain, replace and remove nodes.",
+        subcommands = {JoinCommand.class, RunCommand.class})
 final class NodeCommand {
     @Command(name = "list", description = "List the nodes.")
     void list(@Mixin Connection connection) {

@@ -160,8 +160,9 @@ class ContractTest {
 
     static Stream<String> examples() {
         return Examples.all().stream()
+                // These act on this machine; SetupTest and PackageIT run the last three.
                 .filter(line ->
-                        !line.startsWith("ashlar dev") && !line.startsWith("ashlar key create"));
+                        !line.matches("ashlar (dev|key create|cluster init|node (join|run)).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */

@@ -62,6 +62,7 @@ public final class Main {
                                     Logging.stop();
                                 },
                                 "shutdown"));
+        ServiceManager.notifyReady();
         end.await();
         OperatorException why = reason.get();
         if (why != null) {

@@ -1,6 +1,7 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.cli.CliException;
+import io.ashlar.cli.setup.NodeJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -210,36 +211,13 @@ final class DevNode {
         if (process().isPresent()) {
             return;
         }
-        List<String> line = new ArrayList<>();
-        line.add("setsid");
-        line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // All of the heap at once, in large pages: its first touch, page by page, made collections
-        // ten times as long for the first minute, and hosts' slowest writes twice as slow.
-        line.add("-Xms" + heap);
-        line.add("-Xmx" + heap);
-        line.add("-XX:+AlwaysPreTouch");
-        line.add("-XX:+UseTransparentHugePages");
-        // Payloads are large arrays that die young: G1 treats them as humongous at such a heap,
-        // Parallel does not, and its pauses stay far below a lease with so little that lives.
-        line.add("-XX:+UseParallelGC");
-        // What a request needs is gone at the next collection; what outlives two is there to stay.
-        // Copied up to seven times, it made each pause of the first minute three times as long.
-        line.add("-XX:InitialTenuringThreshold=1");
-        line.add("-XX:MaxTenuringThreshold=2");
-        line.add("-XX:MaxDirectMemorySize=512m");
-        line.add("-XX:+ExitOnOutOfMemoryError");
-        line.add("-XX:-UsePerfData");
-        line.add("-XX:ErrorFile=" + directory.resolve("hs_err_pid%p.log"));
-        line.add("--enable-native-access=ALL-UNNAMED");
-        line.add("--sun-misc-unsafe-memory-access=allow"); // the consensus engine's own Netty
-        line.add("-Djava.io.tmpdir=" + directory.resolve("tmp"));
-        startCache().ifPresent(cache -> line.add("-XX:AOTCache=" + cache));
-        line.addAll(jvmOptions);
-        line.add("-cp");
-        line.add(absoluteClassPath());
-        line.add("io.ashlar.node.Main");
-        line.add("--config");
-        line.add(directory.resolve("node.yaml").toString());
+        List<String> options = new ArrayList<>();
+        options.add("-XX:ErrorFile=" + directory.resolve("hs_err_pid%p.log"));
+        options.add("-Djava.io.tmpdir=" + directory.resolve("tmp"));
+        startCache().ifPresent(cache -> options.add("-XX:AOTCache=" + cache));
+        options.addAll(jvmOptions);
+        List<String> line = new ArrayList<>(List.of("setsid"));
+        line.addAll(NodeJvm.node(directory.resolve("node.yaml"), heap, options));
 
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.directory(directory.toFile());
@@ -259,15 +237,6 @@ final class DevNode {
         return !name.isEmpty() && Files.isRegularFile(cache) && Files.size(cache) > 0
                 ? Optional.of(cache)
                 : Optional.empty();
-    }
-
-    private static String absoluteClassPath() {
-        List<String> absolute = new ArrayList<>();
-        String classPath = System.getProperty("java.class.path");
-        for (String element : classPath.split(File.pathSeparator, -1)) {
-            absolute.add(Path.of(element).toAbsolutePath().toString());
-        }
-        return String.join(File.pathSeparator, absolute);
     }
 
     /** The id of its process, if that runs. */

@@ -149,6 +149,11 @@ public final class ConfigurationFile {
             dataDirectories.add(path(file).apply(element.asString()));
         }
 
+        boolean hasMarker =
+                voters.stream().anyMatch(voter -> voter.node().equals(node))
+                        && Files.exists(
+                                metadataDirectory.resolve(NodeConfiguration.BOOTSTRAP_MARKER));
+
         return new NodeConfiguration(
                 file,
                 cluster,
@@ -156,7 +161,7 @@ public final class ConfigurationFile {
                 domain,
                 addresses,
                 voters,
-                top.bool("bootstrap", false),
+                top.bool("bootstrap", false) || hasMarker,
                 metadataDirectory,
                 dataDirectories,
                 top.has("keyFile")

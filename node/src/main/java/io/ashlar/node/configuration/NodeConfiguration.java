@@ -42,6 +42,12 @@ public record NodeConfiguration(
         Log log,
         Limits limits,
         QueuePolicy deviceQueue) {
+    /**
+     * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
+     * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.
+     */
+    public static final String BOOTSTRAP_MARKER = "bootstrap";
+
     public NodeConfiguration {
         voters = List.copyOf(voters);
         dataDirectories = List.copyOf(dataDirectories);

@@ -1,6 +1,7 @@
 package io.ashlar.node.startup;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Reason;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
@@ -10,6 +11,9 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.node.configuration.NodeConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -73,13 +77,26 @@ final class Founding {
     private void tick() {
         assert shard.isCurrent();
         ControlState state = metadata.state();
-        if (ended || !state.pools().isEmpty()) {
-            return; // founded: by this node or by another one
+        if (ended) {
+            return;
+        }
+        if (!state.pools().isEmpty()) {
+            removeMarker(); // founded: by this node or by another one
+            return;
         }
         if (metadata.isLeader() && !submitted) {
             step(state);
         }
         shard.schedule(TICK_NANOS, this::tick);
+    }
+
+    private void removeMarker() {
+        Path marker = configuration.metadataDirectory().resolve(NodeConfiguration.BOOTSTRAP_MARKER);
+        try {
+            Files.deleteIfExists(marker);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be deleted: {}", marker, Reason.of(e));
+        }
     }
 
     private void step(ControlState state) {

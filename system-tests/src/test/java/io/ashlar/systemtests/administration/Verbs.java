@@ -47,6 +47,7 @@ final class Verbs {
         assertThat(all).as("verbs that the completion script knows").contains("volume create");
         all.removeIf(verb -> all.stream().anyMatch(other -> other.startsWith(verb + " ")));
         run.add("completion");
+        run.addAll(List.of("cluster init", "node join", "node run")); // in DeployIT
     }
 
     private static String program() {

@@ -1,0 +1,61 @@
+package io.ashlar.cli.setup;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.ashlar.common.ByteSize;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The heap of a node, from its disks and the machine's memory (docs/install.md, "Memory").
+ *
+ * @param wantedBytes what the disks call for
+ * @param bytes what the node gets
+ */
+record HeapSize(long wantedBytes, long bytes) {
+    private static final long MIB = 1 << 20;
+    private static final long TIB = 1L << 40;
+    private static final long BASE_BYTES = 2048 * MIB;
+    private static final long BYTES_PER_TIB = 128 * MIB;
+    private static final long BYTES_MIN = 512 * MIB;
+
+    /** Leaves at least half of the memory to RocksDB, network buffers and the page cache. */
+    static HeapSize of(long diskBytes, long memoryBytes) {
+        long wanted = BASE_BYTES + Math.ceilDiv(diskBytes, TIB / BYTES_PER_TIB * MIB) * MIB;
+        return new HeapSize(wanted, Math.max(BYTES_MIN, Math.min(wanted, memoryBytes / 2)));
+    }
+
+    /** For this machine, or for the control group that limits this process. */
+    static HeapSize forDisks(List<Path> dataDirectories) {
+        long diskBytes = 0;
+        for (Path directory : dataDirectories) {
+            try {
+                diskBytes += Files.getFileStore(directory).getTotalSpace();
+            } catch (IOException _) {
+                // The node reports a directory that it cannot use, and needs no heap for it.
+            }
+        }
+        var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        return of(diskBytes, system.getTotalMemorySize());
+    }
+
+    /** As the JVM takes it. */
+    String option() {
+        return bytes / MIB + "m";
+    }
+
+    Optional<String> warning() {
+        if (bytes >= wantedBytes) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "these disks call for a heap of %s, and this machine has memory for %s; give it %s"
+                        .formatted(
+                                ByteSize.format(wantedBytes),
+                                ByteSize.format(bytes),
+                                ByteSize.format(2 * wantedBytes)));
+    }
+}

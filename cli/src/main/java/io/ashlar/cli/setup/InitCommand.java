@@ -1,0 +1,92 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.common.crypt.KeyFile;
+import io.ashlar.common.crypt.KeyFileException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar cluster init}. */
+@Command(
+        name = "init",
+        description = {
+            "Set this machine up as the first node of a new cluster.",
+            "Checks disks, ports and limits, then writes the configuration and a cluster key. The"
+                    + " other machines follow with 'ashlar node join'."
+        })
+public final class InitCommand implements Runnable {
+    private static final Set<Integer> VOTER_COUNTS = Set.of(1, 3, 5, 7);
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin private SetupOptions options = new SetupOptions();
+
+    @Option(
+            names = "--voters",
+            paramLabel = "IP",
+            split = ",",
+            required = true,
+            converter = SetupOptions.IpAddress.class,
+            description =
+                    "The addresses of the 3, 5 or 7 first nodes, this one included; they get the"
+                            + " ids 1, 2, 3 and so on. One alone makes a cluster without redundancy.")
+    private List<InetAddress> voters = new ArrayList<>();
+
+    @Override
+    public void run() {
+        if (!VOTER_COUNTS.contains(voters.size()) || Set.copyOf(voters).size() != voters.size()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--voters takes 1, 3, 5 or 7 different addresses; further nodes join later");
+        }
+        if (!voters.contains(options.address)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--voters does not include " + options.address.getHostAddress() + "; add it");
+        }
+        SortedMap<Integer, String> raft = new TreeMap<>();
+        voters.forEach(
+                voter -> raft.put(raft.size() + 1, options.at(voter, SetupOptions.RAFT_PORT)));
+        int node = voters.indexOf(options.address) + 1;
+        NodeSetup setup = new NodeSetup(options, spec.commandLine());
+        var membership = new NodeSetup.Membership(UUID.randomUUID().toString(), node, raft);
+        if (setup.run(membership, InitCommand::makeKeys)) {
+            PrintWriter out = spec.commandLine().getOut();
+            out.printf(
+                    "Copy %s to each other machine, and run there:%n"
+                            + "  ashlar node join --from COPY --address IP --data DIRECTORY%n"
+                            + "Back up cluster.keys: encrypted volumes are lost without it.%n",
+                    setup.directory());
+            out.flush();
+        }
+    }
+
+    /** A key file that is there already is kept: its keys may be the only ones of something. */
+    private static void makeKeys(Path file) {
+        try {
+            if (Files.exists(file)) {
+                KeyFile.read(file);
+            } else {
+                KeyFile.add(file);
+            }
+        } catch (KeyFileException e) {
+            throw CliException.failed(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.nio.file.attribute.UserPrincipalNotFoundException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import picocli.CommandLine;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Checks this machine, then writes what a new node needs. The configuration comes last, so a set-up
+ * that failed can be run again.
+ */
+final class NodeSetup {
+    private static final String KEY_FILE = "cluster.keys";
+    private static final String SERVICE_USER = "ashlar";
+    private static final Path UNIT = Path.of("/lib/systemd/system/ashlar.service");
+    private static final Path MOUNTS = Path.of("/etc/systemd/system/ashlar.service.d/mounts.conf");
+
+    /** In the metadata directory; see docs/install.md, "Bootstrap". */
+    private static final String BOOTSTRAP_MARKER = "bootstrap";
+
+    /**
+     * The node's place in its cluster.
+     *
+     * @param voters Raft addresses by node id
+     */
+    record Membership(String cluster, int node, SortedMap<Integer, String> voters) {}
+
+    /** Makes the key file. */
+    interface Keys {
+        void writeTo(Path file) throws IOException;
+    }
+
+    private final SetupOptions options;
+    private final Path configuration;
+    private final Path metadata;
+    private final List<Path> disks;
+    private final PrintWriter out;
+    private final PrintWriter err;
+
+    /** Refuses a machine that has a node already. */
+    NodeSetup(SetupOptions options, CommandLine command) {
+        this.options = options;
+        this.configuration = absolute(options.configuration);
+        this.metadata = absolute(options.metadataDirectory);
+        this.disks = options.dataDirectories.stream().map(NodeSetup::absolute).toList();
+        this.out = command.getOut();
+        this.err = command.getErr();
+        if (Files.exists(configuration)) {
+            throw CliException.failed(
+                    configuration
+                            + " exists, so this machine has a node already; edit that file to"
+                            + " change the node");
+        }
+    }
+
+    private static Path absolute(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
+    Path directory() {
+        return configuration.resolveSibling("");
+    }
+
+    /** Whether the files were written; they are not in a dry run. */
+    boolean run(Membership membership, Keys keys) {
+        String text = text(membership);
+        try {
+            check(text);
+            if (options.isDryRun) {
+                out.print(text);
+            } else {
+                write(text, membership, keys);
+            }
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "the node cannot be set up: %s (%s); run this as root, or choose other places with --config and --metadata"
+                            .formatted(e.getMessage(), Reason.of(e)));
+        }
+        out.flush();
+        return !options.isDryRun;
+    }
+
+    private String text(Membership membership) {
+        InetAddress own = options.address;
+        InetAddress forHosts = options.hostAddress == null ? own : options.hostAddress;
+        List<String> lines = new ArrayList<>();
+        lines.add("cluster: " + membership.cluster);
+        lines.add("node: " + membership.node);
+        String domain = options.failureDomain;
+        lines.add("failureDomain: " + quoted(domain == null ? "host-" + membership.node : domain));
+        lines.add("addresses:");
+        lines.add("  iscsi: " + quoted(options.at(forHosts, 3260)));
+        lines.add("  nvme: " + quoted(options.at(forHosts, 4420)));
+        lines.add("  nvmeDiscovery: " + quoted(options.at(forHosts, 8009)));
+        lines.add("  data: " + quoted(options.at(own, 7460)));
+        lines.add("  liveness: " + quoted(options.at(own, 7461)));
+        lines.add("  raft: " + quoted(options.at(own, SetupOptions.RAFT_PORT)));
+        lines.add("  api: " + quoted(options.at(own, SetupOptions.API_PORT)));
+        lines.add("voters:");
+        membership.voters.forEach(
+                (node, raft) -> lines.add("  - {node: " + node + ", raft: " + quoted(raft) + "}"));
+        lines.add("metadataDirectory: " + quoted(metadata));
+        lines.add(
+                disks.stream()
+                        .map(NodeSetup::quoted)
+                        .collect(Collectors.joining(", ", "dataDirectories: [", "]")));
+        lines.add("keyFile: " + KEY_FILE);
+        return String.join("\n", lines) + "\n";
+    }
+
+    /** A JSON string is also a YAML string. */
+    private static String quoted(Object value) {
+        return StringNode.valueOf(value.toString()).toString();
+    }
+
+    /** The node's own code does the checks, in a process of its own. */
+    private void check(String text) throws IOException {
+        boolean isMetadataNew = !Files.exists(metadata);
+        Files.createDirectories(metadata);
+        Path draft = Files.createTempFile("ashlar-node", ".yaml");
+        try {
+            Files.writeString(draft, text);
+            Process check =
+                    new ProcessBuilder(NodeJvm.check(draft)).redirectErrorStream(true).start();
+            String findings =
+                    new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                            .replace(draft + ": ", "");
+            if (check.onExit().join().exitValue() != 0) {
+                throw CliException.failed(findings.strip());
+            }
+            findings.lines().forEach(this::warn);
+            HeapSize.forDisks(disks).warning().ifPresent(this::warn);
+        } finally {
+            Files.delete(draft);
+            if (isMetadataNew) {
+                Files.delete(metadata);
+            }
+        }
+    }
+
+    private void warn(String warning) {
+        err.println("ashlar: warning: " + warning);
+        err.flush();
+    }
+
+    private void write(String text, Membership membership, Keys keys) throws IOException {
+        Files.createDirectories(directory());
+        Files.createDirectories(metadata);
+        Path keyFile = configuration.resolveSibling(KEY_FILE);
+        keys.writeTo(keyFile);
+        if (membership.voters.containsKey(membership.node)) {
+            writeDurably(metadata.resolve(BOOTSTRAP_MARKER), new byte[0], "rw-r--r--");
+        }
+        boolean isService =
+                configuration.equals(Path.of(NodeFile.DEFAULT_PATH)) && Files.exists(UNIT);
+        if (isService) {
+            prepareService(keyFile);
+        }
+        writeDurably(configuration, text.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        out.printf(
+                "wrote %s: node %s of cluster %s%n",
+                configuration, membership.node, membership.cluster);
+        out.printf(
+                "Start the node:%n  %s%n",
+                isService
+                        ? "systemctl daemon-reload && systemctl enable --now ashlar"
+                        : "ashlar node run --config " + configuration);
+    }
+
+    /** Gives the package's user its files, and has the unit wait for the disks. */
+    private void prepareService(Path keyFile) throws IOException {
+        UserPrincipal user;
+        try {
+            user =
+                    UNIT.getFileSystem()
+                            .getUserPrincipalLookupService()
+                            .lookupPrincipalByName(SERVICE_USER);
+        } catch (UserPrincipalNotFoundException e) {
+            throw CliException.failed(
+                    "there is no user " + SERVICE_USER + "; reinstall the package");
+        }
+        List<Path> directories = new ArrayList<>(disks);
+        directories.add(metadata);
+        StringBuilder mounts = new StringBuilder("[Unit]\n");
+        for (Path directory : directories) {
+            Files.setOwner(directory, user);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
+            mounts.append("RequiresMountsFor=")
+                    .append(quoted(directory).replace("%", "%%"))
+                    .append('\n');
+        }
+        if (Files.exists(keyFile)) {
+            Files.setOwner(keyFile, user);
+        }
+        Files.createDirectories(MOUNTS.resolveSibling(""));
+        writeDurably(MOUNTS, mounts.toString().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+    }
+
+    /** Replaces a file in one step, and fsyncs it and its directory. */
+    static void writeDurably(Path file, byte[] contents, String mode) throws IOException {
+        Path directory = file.resolveSibling("");
+        Path draft = Files.createTempFile(directory, ".draft", ""); // only its owner can read it
+        try {
+            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+                ByteBuffer buffer = ByteBuffer.wrap(contents);
+                while (buffer.hasRemaining()) {
+                    channel.write(buffer);
+                }
+                channel.force(true);
+            }
+            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

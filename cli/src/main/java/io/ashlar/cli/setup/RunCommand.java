@@ -1,0 +1,79 @@
+package io.ashlar.cli.setup;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar node run}. */
+@Command(
+        name = "run",
+        description = {
+            "Run this machine's node in the foreground; the systemd unit does this.",
+            "SIGTERM starts a graceful shutdown. The exit code is 2 for a wrong configuration."
+        })
+public final class RunCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
+    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            description =
+                    "Java heap, as 768m or 4g. Default: 2g plus 128m per TiB of disk, at most half"
+                            + " of the memory.")
+    private @Nullable String heap;
+
+    @Option(
+            names = "--jvm-option",
+            paramLabel = "OPTION",
+            description = "A further option for the JVM; may be repeated.")
+    private List<String> options = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "Print the java command line and exit.")
+    private boolean isDryRun;
+
+    @Override
+    public void run() {
+        if (heap != null && !heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
+            throw new ParameterException(
+                    spec.commandLine(), "--heap is a size such as 768m or 4g, not '" + heap + "'");
+        }
+        List<String> command =
+                NodeJvm.node(
+                        configuration.toAbsolutePath(), heap == null ? sized() : heap, options);
+        if (isDryRun) {
+            PrintWriter out = spec.commandLine().getOut();
+            command.forEach(out::println);
+            out.flush();
+        } else {
+            Execv.replaceProcess(command);
+        }
+    }
+
+    /** The node reports what is wrong with its configuration, so that is not checked here. */
+    private String sized() {
+        List<Path> disks =
+                NodeFile.readIfPossible(configuration)
+                        .map(NodeFile::dataDirectories)
+                        .orElse(List.of());
+        HeapSize size = HeapSize.forDisks(disks);
+        PrintWriter err = spec.commandLine().getErr();
+        size.warning().ifPresent(warning -> err.println("ashlar: warning: " + warning));
+        err.flush();
+        return size.option();
+    }
+}

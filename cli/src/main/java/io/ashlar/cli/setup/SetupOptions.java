@@ -1,0 +1,88 @@
+package io.ashlar.cli.setup;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** What {@code cluster init} and {@code node join} are told about this machine. */
+final class SetupOptions {
+    static final int RAFT_PORT = 7462;
+    static final int API_PORT = 7480;
+
+    /** Takes literals only: nodes resolve no names. */
+    static final class IpAddress implements ITypeConverter<InetAddress> {
+        @Override
+        public InetAddress convert(String text) {
+            try {
+                return InetAddress.ofLiteral(text.strip());
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(
+                        "'" + text + "' is not an IP address; write one such as 192.0.2.1");
+            }
+        }
+    }
+
+    @Option(
+            names = "--address",
+            paramLabel = "IP",
+            required = true,
+            converter = IpAddress.class,
+            description = "This machine's address for other nodes and for the API.")
+    InetAddress address = InetAddress.getLoopbackAddress();
+
+    @Option(
+            names = "--host-address",
+            paramLabel = "IP",
+            converter = IpAddress.class,
+            description = "Its address for iSCSI and NVMe/TCP; default: the same.")
+    @Nullable InetAddress hostAddress;
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIRECTORY",
+            required = true,
+            description = "The mount point of an empty data disk; repeat it for each disk.")
+    List<Path> dataDirectories = new ArrayList<>();
+
+    @Option(
+            names = "--metadata",
+            paramLabel = "DIRECTORY",
+            description = "For the node's identity, Raft log and log; default: ${DEFAULT-VALUE}.")
+    Path metadataDirectory = Path.of("/var/lib/ashlar");
+
+    @Option(
+            names = "--failure-domain",
+            paramLabel = "LABEL",
+            description = "Its rack, say: replicas never share one. Default: one per node.")
+    @Nullable String failureDomain;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "The configuration to write; the keys go beside it. Default: ${DEFAULT-VALUE}.")
+    Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            description = "Add N to every port; the same on all nodes.")
+    int portOffset;
+
+    @Option(names = "--dry-run", description = "Run the checks, and print the configuration only.")
+    boolean isDryRun;
+
+    /** ADDRESS:PORT, with the port offset. */
+    String at(InetAddress host, int port) {
+        String literal = host.getHostAddress();
+        return (host instanceof Inet6Address ? "[" + literal + "]" : literal)
+                + ":"
+                + (port + portOffset);
+    }
+}

@@ -1,0 +1,121 @@
+package io.ashlar.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code cluster init}, {@code node join} and {@code node run}, with the node's own checks. */
+class SetupTest {
+    private static final int OFFSET = 12_400;
+    private static final String NETWORK = "127.0.41.";
+    private static final String VOTERS = NETWORK + "1," + NETWORK + "2," + NETWORK + "3";
+
+    private record Result(int exitCode, String output, String errors) {}
+
+    @TempDir Path root;
+
+    private static Result run(List<String> words) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        String[] arguments = words.toArray(String[]::new);
+        int code =
+                Main.commandLine(arguments)
+                        .setOut(new PrintWriter(out, true))
+                        .setErr(new PrintWriter(err, true))
+                        .execute(arguments);
+        return new Result(code, out.toString(), err.toString());
+    }
+
+    /** A name that YAML would misread unless it is quoted. */
+    private Path machine(int number) {
+        return root.resolve("it's #" + number + ", [é]");
+    }
+
+    private Result setUp(int number, String... words) throws IOException {
+        Path machine = machine(number);
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--address", NETWORK + number, "--port-offset", "" + OFFSET));
+        all.addAll(List.of("--data", Files.createDirectories(machine.resolve("disk")).toString()));
+        all.addAll(List.of("--metadata", machine.resolve("metadata").toString()));
+        all.addAll(List.of("--config", machine.resolve("etc/node.yaml").toString()));
+        return run(all);
+    }
+
+    private Result init() throws IOException {
+        return setUp(1, "cluster", "init", "--voters", VOTERS);
+    }
+
+    private Result join(int number) throws IOException {
+        return setUp(number, "node", "join", "--from", machine(1).resolve("etc").toString());
+    }
+
+    @Test
+    void votersGetOneClusterOneKeyAndAMarkerInsteadOfBootstrap() throws IOException {
+        assertThat(init().output()).contains("node 1 of cluster", "ashlar node join");
+        assertThat(join(3).output()).contains("node 3 of cluster");
+        List<String> first = Files.readAllLines(machine(1).resolve("etc/node.yaml"));
+        assertThat(Files.readAllLines(machine(3).resolve("etc/node.yaml")))
+                .startsWith(first.getFirst(), "node: 3")
+                .noneMatch(line -> line.contains("bootstrap"));
+        Path keys = machine(3).resolve("etc/cluster.keys");
+        assertThat(keys).hasSameBinaryContentAs(machine(1).resolve("etc/cluster.keys"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(keys)))
+                .isEqualTo("rw-------");
+        assertThat(machine(3).resolve("metadata/bootstrap")).exists();
+
+        assertThat(init().errors()).contains("has a node already");
+        assertThat(machine(1).resolve("etc/node.yaml")).content().startsWith(first.getFirst());
+
+        Result notAVoter = join(4);
+        assertThat(notAVoter.exitCode()).isEqualTo(CliException.EXIT_UNREACHABLE);
+        assertThat(notAVoter.errors()).contains("start it first");
+    }
+
+    @Test
+    void aPortInUseIsReportedAndNothingIsWritten() throws IOException {
+        try (var taken = new ServerSocket(3260 + OFFSET, 1, InetAddress.ofLiteral(NETWORK + 1))) {
+            assertThat(init().errors()).contains("addresses.iscsi", "the port is in use");
+        }
+        assertThat(machine(1).toFile().list()).containsExactly("disk");
+    }
+
+    @Test
+    void aDiskThatHoldsFilesIsRefused() throws IOException {
+        Files.createFile(Files.createDirectories(machine(1).resolve("disk")).resolve("precious"));
+        Result result = init();
+        assertThat(result.exitCode()).isEqualTo(CliException.EXIT_FAILED);
+        assertThat(result.errors()).contains("is not empty");
+    }
+
+    @Test
+    void wrongVotersAreAUsageError() throws IOException {
+        assertThat(setUp(1, "cluster", "init", "--voters", NETWORK + "1," + NETWORK + "2").errors())
+                .contains("1, 3, 5 or 7");
+        assertThat(setUp(4, "cluster", "init", "--voters", VOTERS).errors())
+                .contains("does not include");
+        assertThat(setUp(1, "cluster", "init", "--voters", "store1").errors())
+                .contains("not an IP address");
+    }
+
+    @Test
+    void nodeRunPassesItsOptionsOn() {
+        Result result =
+                run(List.of("node", "run", "--dry-run", "--heap", "3g", "--jvm-option=-Dx=y"));
+        assertThat(result.output().lines())
+                .contains("-Xmx3g", "-Dx=y")
+                .endsWith("--config", "/etc/ashlar/node.yaml");
+        assertThat(run(List.of("node", "run", "--dry-run", "--heap", "3")).errors())
+                .contains("such as 768m");
+    }
+}
