@@ -1,0 +1,60 @@
+---
+- name: Install open-iscsi and multipath-tools
+  ansible.builtin.apt:
+    name: [open-iscsi, multipath-tools]
+    install_recommends: false
+  register: ashlar_host_packages
+
+- name: Configure them
+  when: not (ansible_check_mode and ashlar_host_packages is changed)
+  block:
+    - name: Make the directory for multipath's drop-ins
+      ansible.builtin.file:
+        path: /etc/multipath/conf.d
+        state: directory
+        mode: "0755"
+
+    - name: Configure multipath for Ashlar's volumes
+      ansible.builtin.copy:
+        src: multipath.conf
+        dest: /etc/multipath/conf.d/ashlar.conf
+        mode: "0644"
+      notify: Reload multipathd
+
+    # A record for each portal, so that the settings do not apply to other targets.
+    - name: Configure a path to each node
+      ansible.builtin.script: >-
+        configure-iscsi-path {{ cluster.target | quote }} {{ item | quote }} {{ 'check' if ansible_check_mode else 'apply' }}
+        {{ ashlar_host_chap_secret | default('') | quote }}
+      loop: "{{ portals }}"
+      register: ashlar_host_record
+      changed_when: "'changed' in ashlar_host_record.stdout"
+      check_mode: false
+      no_log: "{{ ashlar_host_chap_secret is defined }}"
+
+    - name: Attach the volumes
+      when: ashlar_host_attach
+      block:
+        - name: Start the services, now and at boot
+          ansible.builtin.systemd:
+            name: "{{ item }}"
+            state: started
+            enabled: true
+          loop: [iscsid, multipathd]
+
+        - name: Log in at boot
+          ansible.builtin.systemd:
+            name: open-iscsi
+            enabled: true
+
+        # 15 is for a session that exists.
+        - name: Log in to each node
+          ansible.builtin.command: iscsiadm -m node -T {{ cluster.target | quote }} -p {{ item | quote }} --login
+          loop: "{{ portals }}"
+          register: ashlar_host_login
+          changed_when: "'successful' in ashlar_host_login.stdout"
+          failed_when: ashlar_host_login.rc not in [0, 15]
+
+        - name: Look for volumes that were mapped or have grown since
+          ansible.builtin.command: iscsiadm -m node -T {{ cluster.target | quote }} --rescan
+          changed_when: false

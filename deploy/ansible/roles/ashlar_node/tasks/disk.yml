@@ -1,0 +1,59 @@
+---
+# Formats "disk" unless this role has done that before, and mounts it.
+- name: Find out what the disk holds
+  ansible.builtin.import_tasks: inspect_disk.yml
+
+- name: Find out what is mounted at {{ disk.path }}
+  ansible.builtin.command: findmnt --noheadings --output SOURCE --mountpoint {{ disk.path | quote }}
+  register: ashlar_node_mounted
+  changed_when: false
+  check_mode: false
+  failed_when: ashlar_node_mounted.rc not in [0, 1]
+
+- name: Resolve {{ disk.device }}
+  ansible.builtin.command: realpath {{ disk.device | quote }}
+  register: ashlar_node_device
+  changed_when: false
+  check_mode: false
+
+- name: Refuse a mount point that has another disk
+  ansible.builtin.assert:
+    that: ashlar_node_mounted.rc != 0 or ashlar_node_mounted.stdout in [ashlar_node_device.stdout, disk.device]
+    fail_msg: >-
+      {{ disk.path }} has {{ ashlar_node_mounted.stdout }} mounted, not {{ disk.device }}. Correct ashlar_disks,
+      or run replace-disk.yml.
+    quiet: true
+
+- name: Erase the signatures on {{ disk.device }}
+  ansible.builtin.command: wipefs --all {{ disk.device | quote }}
+  changed_when: true
+  when: ashlar_node_disk_kind not in ['ashlar', 'blank']
+
+- name: Format {{ disk.device }}
+  ansible.builtin.command: mkfs.ext4 -q -m 0 -L ashlar {{ disk.device | quote }}
+  changed_when: true
+  when: ashlar_node_disk_kind != 'ashlar'
+
+- name: Report a disk that would be formatted
+  ansible.builtin.debug:
+    msg: "{{ disk.device }} would be formatted, and mounted at {{ disk.path }}."
+  changed_when: true
+  when: ansible_check_mode and ashlar_node_disk_kind != 'ashlar'
+
+- name: Mount the file system
+  when: ashlar_node_disk_kind == 'ashlar' or not ansible_check_mode
+  block:
+    - name: Read the UUID of {{ disk.device }}
+      ansible.builtin.command: blkid --probe --output value --match-tag UUID {{ disk.device | quote }}
+      register: ashlar_node_uuid
+      changed_when: false
+      check_mode: false
+
+    # Without "discard", which delays fsyncs; fstrim.timer discards free space once a week.
+    - name: Mount {{ disk.path }}
+      ansible.posix.mount:
+        src: UUID={{ ashlar_node_uuid.stdout }}
+        path: "{{ disk.path }}"
+        fstype: ext4
+        opts: noatime,nofail
+        state: "{{ 'present' if ashlar_node_mounted.rc == 0 else 'mounted' }}"

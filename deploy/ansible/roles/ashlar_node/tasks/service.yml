@@ -1,0 +1,53 @@
+---
+- name: Give the data directories to the node's user
+  ansible.builtin.file:
+    path: "{{ item.path }}"
+    state: directory
+    owner: ashlar
+    mode: "0750"
+  loop: "{{ ashlar_disks }}"
+
+- name: Set the disks and the failure domain
+  ansible.builtin.lineinfile:
+    path: /etc/ashlar/node.yaml
+    regexp: "^{{ item.key }}:"
+    line: "{{ item.key }}: {{ item.value | to_json(ensure_ascii=false) }}"
+  loop:
+    - {key: dataDirectories, value: "{{ ashlar_disks | map(attribute='path') | list }}"}
+    - {key: failureDomain, value: "{{ ashlar_failure_domain }}"}
+  register: ashlar_node_settings
+
+- name: Make the directory for the unit's drop-ins
+  ansible.builtin.file:
+    path: /etc/systemd/system/ashlar.service.d
+    state: directory
+    mode: "0755"
+
+- name: Have the unit wait for the disks
+  ansible.builtin.template:
+    src: mounts.conf.j2
+    dest: /etc/systemd/system/ashlar.service.d/mounts.conf
+    mode: "0644"
+  register: ashlar_node_mounts
+
+- name: Start the node, now and at boot
+  ansible.builtin.systemd:
+    name: ashlar
+    state: started
+    enabled: true
+    daemon_reload: "{{ ashlar_node_mounts.changed or not ashlar_node_file.stat.exists }}"
+  register: ashlar_node_start
+
+- name: Discard free space once a week
+  ansible.builtin.systemd:
+    name: fstrim.timer
+    enabled: true
+
+- name: Note whether the node must be restarted
+  ansible.builtin.set_fact:
+    ashlar_node_needs_restart: >-
+      {{ ashlar_node_file.stat.exists and (ashlar_node_settings.changed or ashlar_node_options.changed) }}
+
+- name: Wait until the cluster is healthy
+  ansible.builtin.import_tasks: health.yml
+  when: not ansible_check_mode and (ashlar_node_start is changed or not ashlar_node_file.stat.exists)

@@ -1,0 +1,24 @@
+---
+# Creates and grows what is declared. Deletes, shrinks and unmaps nothing.
+- name: Apply the declarations
+  module_defaults:
+    ansible.builtin.uri:
+      use_proxy: false
+      body_format: json
+      status_code: [200, 201, 204]
+  block:
+    - name: Apply the volumes
+      ansible.builtin.include_tasks: volume.yml
+      loop: "{{ ashlar_volumes }}"
+      loop_control:
+        loop_var: volume
+        label: "{{ volume.name }}"
+
+    # By index: a loop would print its items, which may hold secrets.
+    - name: Apply the initiators
+      ansible.builtin.include_tasks: initiator.yml
+      loop: "{{ range(ashlar_initiators | length) | list }}"
+      loop_control:
+        loop_var: index
+      vars:
+        initiator: "{{ ashlar_initiators[index] }}"
