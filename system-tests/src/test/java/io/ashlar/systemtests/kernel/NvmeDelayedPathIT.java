@@ -26,6 +26,10 @@ final class NvmeDelayedPathIT {
     private static final String VOLUME = "nvme-delayed";
     private static final int OWNER = 1;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** Long enough for the idle path to get a fresh ticket. */
+    private static final Duration DELAY = Duration.ofSeconds(4);
+
     private static final Duration DELIVERY = Duration.ofSeconds(4);
 
     private DevCluster cluster;
@@ -79,17 +83,20 @@ final class NvmeDelayedPathIT {
         String device = addPath(secondNode);
         write(device, "TWO");
         relay.stall();
-        // The reset takes the path away at once. A keep-alive timeout might come so late that the
-        // target has ended the controller too, and the write would find nobody.
+        // The reset takes the path away as soon as the write is on it. A keep-alive timeout might
+        // come so late that the target has ended the controller too, and the write finds nobody.
         host.run(
                 """
-                (sleep 1; for controller in /sys/class/nvme/nvme*; do
-                    ! grep -q 'trsvcid=%d' $controller/address || echo 1 > $controller/reset_controller
-                done) > /dev/null 2>&1 &
+                for controller in /sys/class/nvme/nvme*; do
+                    grep -q 'trsvcid=%d' $controller/address || continue
+                    (until grep -q '[1-9]$' $controller/nvme*c*n*/inflight; do sleep 0.1; done
+                        sleep 0.2; echo 1 > $controller/reset_controller) > /dev/null 2>&1 &
+                done
                 """
                         .formatted(relay.address().getPort()));
         write(device, "OLD");
         write(device, "NEW");
+        Thread.sleep(DELAY);
         relay.resume();
         Thread.sleep(DELIVERY); // nothing tells a host what became of a write that it abandoned
         assertThat(
