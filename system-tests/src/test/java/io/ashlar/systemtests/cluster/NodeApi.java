@@ -26,7 +26,7 @@ public final class NodeApi {
     private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
     private final URI base;
 
-    NodeApi(URI base) {
+    public NodeApi(URI base) {
         this.base = base;
     }
 

@@ -1,0 +1,97 @@
+package io.ashlar.systemtests.deploy;
+
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.deploy.Servers.Server;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import tools.jackson.databind.json.JsonMapper;
+
+/** An inventory of {@link Servers}, and the playbooks of {@code deploy/ansible} run against it. */
+final class Ansible {
+    private static final Path PLAYBOOKS = Packages.HOME.resolve("deploy/ansible");
+    private static final Pattern CHANGED = Pattern.compile("(?m)^\\S+ +: ok=\\d+ +changed=(\\d+)");
+
+    private final Servers servers;
+    private final Map<String, Object> nodes = new TreeMap<>();
+    private final Map<String, Object> hosts = new TreeMap<>();
+    private final Map<String, Object> variables = new TreeMap<>();
+    private int runs;
+
+    Ansible(Servers servers) {
+        this.servers = servers;
+        variables.put("ansible_user", "root");
+        variables.put("ansible_ssh_common_args", String.join(" ", servers.sshOptions()));
+    }
+
+    void set(String variable, Object value) {
+        variables.put(variable, value);
+    }
+
+    void node(Server server, int id, String device, String path) {
+        List<Object> disks = List.of(Map.of("device", device, "path", path));
+        nodes.put(
+                server.name(),
+                Map.of(
+                        "ansible_host",
+                        server.address(),
+                        "ashlar_node_id",
+                        id,
+                        "ashlar_disks",
+                        disks));
+    }
+
+    void host(Server server) {
+        hosts.put(server.name(), Map.of("ansible_host", server.address()));
+    }
+
+    /** Its output is kept in the servers' directory. */
+    Program.Result play(String playbook, String... arguments)
+            throws IOException, InterruptedException {
+        Path inventory = servers.directory().resolve("inventory.json");
+        JsonMapper.builder()
+                .build()
+                .writeValue(
+                        inventory,
+                        Map.of(
+                                "all", Map.of("vars", variables),
+                                "ashlar_nodes", Map.of("hosts", nodes),
+                                "ashlar_hosts", Map.of("hosts", hosts)));
+        List<String> command =
+                new ArrayList<>(List.of("ansible-playbook", "-i", inventory.toString()));
+        command.add(PLAYBOOKS.resolve(playbook).toString());
+        command.addAll(List.of(arguments));
+        Map<String, String> environment =
+                Map.of(
+                        "ANSIBLE_CONFIG", PLAYBOOKS.resolve("ansible.cfg").toString(),
+                        "ANSIBLE_HOME", servers.directory().resolve("ansible").toString(),
+                        "LC_ALL", "C.UTF-8");
+        long began = System.nanoTime();
+        Program.Result result = Program.run(Duration.ofMinutes(10), environment, command);
+        System.out.printf(
+                "%s %s: exit code %d, %d changes, %d s%n",
+                playbook,
+                String.join(" ", arguments),
+                result.exitCode(),
+                changes(result),
+                Duration.ofNanos(System.nanoTime() - began).toSeconds());
+        Files.writeString(
+                servers.directory().resolve(++runs + "-" + playbook + ".log"),
+                result.output() + result.errors());
+        return result;
+    }
+
+    /** Of all machines together. */
+    static int changes(Program.Result play) {
+        return CHANGED.matcher(play.output())
+                .results()
+                .mapToInt(match -> Integer.parseInt(match.group(1)))
+                .sum();
+    }
+}

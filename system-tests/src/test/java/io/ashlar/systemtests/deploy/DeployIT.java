@@ -1,0 +1,248 @@
+package io.ashlar.systemtests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.NodeApi;
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.QemuImg;
+import io.ashlar.systemtests.deploy.Servers.Server;
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.load.LoadPlan;
+import io.ashlar.systemtests.load.VerifyingLoad;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The life of a cluster by the playbooks, from fresh servers on. Each test needs the ones before.
+ */
+@Tag("deploy")
+@Tag("needs.root")
+final class DeployIT {
+    private static final String MOUNT = "/srv/ashlar/disk1";
+    private static final String INITIATOR = "iqn.2026-11.org.example:app";
+    private static final String SECRET = "correct-horse-1";
+    private static final int IMAGE_BYTES = 32 << 20;
+
+    private static final Servers SERVERS = new Servers();
+    private static final List<Server> NODES = new ArrayList<>();
+    private static Ansible ansible;
+    private static Server host;
+
+    @BeforeAll
+    static void boot() throws Exception {
+        Path deb = Packages.build().deb();
+        SERVERS.prepare();
+        ansible = new Ansible(SERVERS);
+        for (int id = 1; id <= 3; id++) {
+            addNode(id);
+        }
+        host = SERVERS.boot("app", 9, 0);
+        ansible.host(host);
+        ansible.set("ashlar_package", deb.toString());
+        ansible.set("ashlar_run_options", "--heap 512m");
+        ansible.set("ashlar_restart_pause", 3);
+        ansible.set("ashlar_health_timeout", 240);
+        ansible.set("ashlar_host_attach", false); // a container has no initiator in its kernel
+        ansible.set("ashlar_host_chap_secret", SECRET);
+        ansible.set(
+                "ashlar_volumes",
+                List.of(
+                        Map.of(
+                                "name",
+                                "image",
+                                "size",
+                                "32MiB",
+                                "any_host",
+                                true,
+                                "encrypted",
+                                true),
+                        Map.of("name", "load", "size", "64MiB", "any_host", true),
+                        Map.of("name", "db", "size", "1GiB")));
+        ansible.set(
+                "ashlar_initiators",
+                List.of(
+                        Map.of(
+                                "name",
+                                INITIATOR,
+                                "chap_secret",
+                                SECRET,
+                                "volumes",
+                                List.of("db"))));
+    }
+
+    private static void addNode(int id) throws Exception {
+        Server server = SERVERS.boot("store" + id, id, 2);
+        NODES.add(server);
+        ansible.node(server, id, server.disks().getFirst(), MOUNT);
+    }
+
+    @AfterAll
+    static void powerOff() throws Exception {
+        SERVERS.close();
+    }
+
+    private static NodeApi api() {
+        return new NodeApi(URI.create("http://" + NODES.getFirst().address() + ":7480"));
+    }
+
+    private static String ssh(Server server, String script) throws Exception {
+        return SERVERS.ssh(server, script).orThrow().output();
+    }
+
+    private static String url(Server server, String volume) throws Exception {
+        String target = api().status().path("target").asString();
+        return "iscsi://" + server.address() + "/" + target + "/" + lun(volume);
+    }
+
+    private static int lun(String volume) throws Exception {
+        return api().volume(volume).path("anyHostLun").asInt();
+    }
+
+    private static void assertImageIsReadThrough(Server server) throws Exception {
+        Path back = SERVERS.directory().resolve("back.img");
+        QemuImg.convert(url(server, "image"), back.toString());
+        assertThat(Files.mismatch(back, SERVERS.directory().resolve("image.img"))).isEqualTo(-1);
+    }
+
+    @Test
+    @Order(1)
+    void checkModeChangesNothingOnFreshServers() throws Exception {
+        assertThat(Ansible.changes(ansible.play("install.yml", "--check").orThrow())).isPositive();
+        Server first = NODES.getFirst();
+        assertThat(first.root().resolve("etc/ashlar")).doesNotExist();
+        assertThat(ssh(first, "wipefs --no-act " + first.disks().getFirst())).isEmpty();
+    }
+
+    @Test
+    @Order(2)
+    void aDeclaredVolumeIsServedAndSecretsStayOutOfTheOutput() throws Exception {
+        Program.Result play = ansible.play("install.yml", "-v", "--diff").orThrow();
+        byte[] image = new byte[IMAGE_BYTES];
+        new Random(1).nextBytes(image);
+        Path file = Files.write(SERVERS.directory().resolve("image.img"), image);
+        QemuImg.convert(file.toString(), url(NODES.get(0), "image"), "-n");
+        assertImageIsReadThrough(NODES.get(2));
+
+        JsonNode initiator = api().get("/v1/hosts/" + INITIATOR);
+        assertThat(initiator.path("chap").asString()).isEqualTo("ONE_WAY");
+        assertThat(initiator.at("/mappings/0/volume").asString()).isEqualTo("db");
+        assertThat(ssh(host, "iscsiadm -m node").lines()).hasSize(3);
+
+        Path keys = NODES.getFirst().root().resolve("etc/ashlar/cluster.keys");
+        String key = Files.readAllLines(keys).getLast().replaceFirst(".* ", "");
+        String encoded = Base64.getEncoder().encodeToString(Files.readAllBytes(keys));
+        assertThat(play.output() + play.errors()).doesNotContain(SECRET, key, encoded);
+        for (Server node : NODES) {
+            assertThat(node.root().resolve("var/lib/ashlar/bootstrap")).doesNotExist();
+            assertThat(ssh(node, "stat -c %U /proc/$(systemctl show -P MainPID ashlar)"))
+                    .isEqualTo("ashlar\n");
+        }
+    }
+
+    @Test
+    @Order(3)
+    void aSecondRunChangesNothing() throws Exception {
+        assertThat(Ansible.changes(ansible.play("install.yml").orThrow())).isZero();
+        assertThat(Ansible.changes(ansible.play("install.yml", "--check").orThrow())).isZero();
+    }
+
+    @Test
+    @Order(4)
+    void aRollingRestartCostsAHostNoError() throws Exception {
+        String target = api().status().path("target").asString();
+        List<SessionOptions> paths =
+                NODES.stream()
+                        .map(node ->
+                                SessionOptions.of(
+                                        new InetSocketAddress(node.address(), 3260), target))
+                        .toList();
+        String before = api().node(3).path("incarnation").asString();
+        VerifyingLoad load = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(1, 1).withSeed(7));
+        try (MultipathClient client =
+                MultipathClient.open(paths, lun("load"), MultipathOptions.DEFAULT)) {
+            load.fill(client);
+            load.start(client);
+            ansible.play("rolling-restart.yml").orThrow();
+            System.out.println(load.stop(Duration.ofMinutes(2)));
+            load.verifyAll(client);
+            assertThat(client.log().violations()).isEmpty();
+        }
+        assertThat(api().node(3).path("incarnation").asString()).isNotEqualTo(before);
+    }
+
+    @Test
+    @Order(5)
+    void aFourthNodeJoinsButItsUsedDiskIsErasedOnlyOnRequest() throws Exception {
+        addNode(4);
+        Server fourth = NODES.getLast();
+        String disk = fourth.disks().getFirst();
+        ssh(fourth, "mkfs.ext4 -q -L precious " + disk);
+        Program.Result refused = ansible.play("add-node.yml", "--limit", fourth.name());
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.output()).contains("holds a signature of ext4", "ashlar_erase_devices");
+        assertThat(ssh(fourth, "e2label " + disk)).isEqualTo("precious\n");
+
+        String erase = "{\"ashlar_erase_devices\": [\"" + disk + "\"]}";
+        ansible.play("add-node.yml", "--limit", fourth.name(), "-e", erase).orThrow();
+        assertThat(api().node(4).path("up").asBoolean()).isTrue();
+        assertImageIsReadThrough(fourth);
+    }
+
+    @Test
+    @Order(6)
+    void aDiskIsReplaced() throws Exception {
+        Server second = NODES.get(1);
+        String old = api().node(2).at("/devices/0/id").asString();
+        ansible.node(second, 2, second.disks().get(1), MOUNT);
+        ansible.play("replace-disk.yml", "-e", "node=" + second.name(), "-e", "path=" + MOUNT)
+                .orThrow();
+        assertThat(
+                        api().node(2)
+                                .path("devices")
+                                .valueStream()
+                                .map(device -> device.path("id").asString()))
+                .hasSize(1)
+                .doesNotContain(old);
+        assertImageIsReadThrough(second);
+    }
+
+    @Test
+    @Order(7)
+    void aNodeIsRemovedAndPurgingItsPackageKeepsItsData() throws Exception {
+        Server fourth = NODES.getLast();
+        ansible.play("remove-node.yml", "-e", "node=" + fourth.name()).orThrow();
+        assertThat(api().status().path("nodes")).hasSize(3);
+        assertImageIsReadThrough(NODES.getFirst());
+
+        String files = "find /etc/ashlar /var/lib/ashlar " + MOUNT + " -printf '%p %s\\n' | sort";
+        String before = ssh(fourth, files);
+        ssh(fourth, "dpkg --purge ashlar");
+        assertThat(fourth.root().resolve("usr/lib/ashlar")).doesNotExist();
+        assertThat(ssh(fourth, files)).isEqualTo(before).contains("cluster.keys");
+    }
+
+    @Test
+    @Order(8)
+    void aHostIsSetUpForNvme() throws Exception {
+        ansible.play("install.yml", "--tags", "hosts", "-e", "ashlar_host_protocol=nvme").orThrow();
+        assertThat(host.root().resolve("etc/nvme/discovery.conf"))
+                .content()
+                .contains("-t tcp -a " + NODES.get(2).address() + " -s 4420");
+    }
+}

@@ -1,0 +1,108 @@
+package io.ashlar.systemtests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.Program;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The packages work away from the source tree, on a machine without Java. */
+@Order(5)
+final class PackageIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
+    private static final int PORTS = Integer.getInteger("ashlar.portOffset", 0) + 340;
+
+    private static Packages packages;
+
+    @TempDir Path directory;
+
+    @BeforeAll
+    static void build() throws Exception {
+        packages = Packages.build();
+    }
+
+    private static String run(String... command) throws Exception {
+        return Program.run(TIMEOUT, command).orThrow().output();
+    }
+
+    /** With nothing on the PATH but the few programs that the command needs. */
+    private String ashlar(String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of("env", "-i", "-C", directory.toString()));
+        command.add("PATH=" + directory.resolve("path"));
+        command.add("ASHLAR_API=127.0.0.1:" + (7480 + PORTS));
+        command.add(directory.resolve("un packed/bin/ashlar").toString());
+        command.addAll(List.of(arguments));
+        Program.Result result = Program.run(TIMEOUT, Map.of(), command).orThrow();
+        assertThat(result.errors()).as("warnings of the JVM").doesNotContainIgnoringCase("warning");
+        return result.output();
+    }
+
+    @Test
+    void theTarballRunsAClusterWithoutAnInstalledJava() throws Exception {
+        Path unpacked = Files.createDirectory(directory.resolve("un packed"));
+        run(
+                "tar",
+                "-xf",
+                packages.tarball().toString(),
+                "--strip-components=1",
+                "-C",
+                unpacked.toString());
+        Path path = Files.createDirectory(directory.resolve("path"));
+        for (String program : List.of("sh", "dirname", "readlink", "setsid")) {
+            String found = run("sh", "-c", "command -v " + program).strip();
+            Files.createSymbolicLink(path.resolve(program), Path.of(found));
+        }
+        byte[] image = new byte[4 << 20];
+        new Random(1).nextBytes(image);
+        Files.write(directory.resolve("in.img"), image);
+        try {
+            ashlar(
+                    "dev",
+                    "--detach",
+                    "--dir",
+                    "cluster",
+                    "--heap",
+                    "512m",
+                    "--port-offset",
+                    "" + PORTS);
+            ashlar("volume", "import", "in.img", "image");
+            ashlar("snapshot", "create", "image", "now");
+            ashlar("volume", "export", "image@now", "out.img");
+            assertThat(directory.resolve("out.img")).hasBinaryContent(image);
+        } finally {
+            ashlar("dev", "stop", "--dir", "cluster");
+        }
+        assertThat(unpacked.resolve("share/doc/THIRD-PARTY-NOTICES"))
+                .content()
+                .contains("RocksDB", "OpenJDK");
+    }
+
+    @Test
+    @Tag("needs.systemd")
+    void systemdAcceptsTheUnitOfTheDeb() throws Exception {
+        run("dpkg-deb", "--extract", packages.deb().toString(), directory.toString());
+        assertThat(directory.resolve("usr/share/man/man1/ashlar-node-run.1.gz")).isNotEmptyFile();
+        assertThat(directory.resolve("usr/share/bash-completion/completions/ashlar"))
+                .isNotEmptyFile();
+        Program.Result result =
+                Program.run(
+                        TIMEOUT,
+                        "systemd-analyze",
+                        "verify",
+                        "--man=no",
+                        "--recursive-errors=no",
+                        "--root=" + directory,
+                        directory.resolve("lib/systemd/system/ashlar.service").toString());
+        assertThat(result.orThrow().errors()).isEmpty();
+    }
+}

@@ -1,0 +1,29 @@
+package io.ashlar.systemtests.deploy;
+
+import io.ashlar.systemtests.cluster.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** What {@code bin/package} builds. */
+record Packages(Path tarball, Path deb) {
+    static final Path HOME =
+            Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
+    static final Path TARGET = Path.of(System.getProperty("ashlar.target")).toAbsolutePath();
+
+    static Packages build() throws IOException, InterruptedException {
+        List<String> command =
+                List.of(
+                        HOME.resolve("bin/package").toString(),
+                        TARGET.resolve("package").toString());
+        List<String> files =
+                Program.run(Duration.ofMinutes(10), Map.of("ASHLAR_NO_BUILD", "1"), command)
+                        .orThrow()
+                        .output()
+                        .lines()
+                        .toList();
+        return new Packages(Path.of(files.get(0)), Path.of(files.get(1)));
+    }
+}

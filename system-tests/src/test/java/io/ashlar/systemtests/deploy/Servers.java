@@ -1,0 +1,142 @@
+package io.ashlar.systemtests.deploy;
+
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Fresh Debian servers with systemd and sshd, each in a container and a network namespace of its
+ * own on 203.0.113.0/24, where this process has the address 1. Their disks are loop devices.
+ */
+final class Servers implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Path SCRIPTS = Packages.HOME.resolve("system-tests/src/test/servers");
+    private static final String NETWORK = "203.0.113.";
+    private static final String SWITCH = "ashlar-sw-" + ProcessHandle.current().pid();
+
+    /** A booted server, with the block devices that it sees. */
+    record Server(String name, String address, Path root, List<String> disks) {}
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final Path image =
+            Path.of(System.getProperty("ashlar.servers", Packages.TARGET + "/servers"));
+    private final Path directory = Packages.TARGET.resolve("deploy");
+    private final Deque<Step> cleanUp = new ArrayDeque<>();
+
+    /** Makes the network and an SSH key. */
+    void prepare() throws IOException, InterruptedException {
+        run(SCRIPTS.resolve("build").toString(), image.toString());
+        run("rm", "-rf", "--one-file-system", directory.toString());
+        Files.createDirectories(directory);
+        run("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key().toString());
+        namespace(SWITCH);
+        ip("-n " + SWITCH + " link add bridge0 type bridge");
+        ip("-n " + SWITCH + " link set bridge0 up");
+        String link = "ashd" + ProcessHandle.current().pid();
+        ip("link add " + link + " type veth peer name test netns " + SWITCH);
+        ip("-n " + SWITCH + " link set test master bridge0 up");
+        ip("addr add " + NETWORK + "1/24 dev " + link);
+        ip("link set " + link + " up");
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    private Path key() {
+        return directory.resolve("key");
+    }
+
+    List<String> sshOptions() {
+        return List.of(
+                "-F/dev/null",
+                "-i" + key(),
+                "-oStrictHostKeyChecking=no",
+                "-oUserKnownHostsFile=/dev/null",
+                "-oLogLevel=error");
+    }
+
+    /** Returns when it answers over SSH. */
+    Server boot(String name, int number, int diskCount) throws IOException, InterruptedException {
+        Path root = directory.resolve(name);
+        run("cp", "-a", image.resolve("root").toString(), root.toString());
+        Path ssh = Files.createDirectories(root.resolve("root/.ssh"));
+        Files.copy(directory.resolve("key.pub"), ssh.resolve("authorized_keys"));
+        Files.writeString(root.resolve("etc/hostname"), name + "\n");
+
+        String namespace = "ashlar-" + name + "-" + ProcessHandle.current().pid();
+        String address = NETWORK + (10 + number);
+        namespace(namespace);
+        ip("-n " + SWITCH + " link add " + name + " type veth peer name eth0 netns " + namespace);
+        ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
+        ip("-n " + namespace + " addr add " + address + "/24 dev eth0");
+        ip("-n " + namespace + " link set eth0 up");
+        ip("-n " + namespace + " link set lo up");
+
+        List<String> disks = new ArrayList<>();
+        for (int i = 0; i < diskCount; i++) {
+            String file = directory.resolve(name + "-" + i + ".img").toString();
+            run("truncate", "-s", "8G", file);
+            String disk = run("losetup", "--find", "--show", "--direct-io=on", file).strip();
+            cleanUp.push(() -> run("losetup", "--detach", disk));
+            disks.add(disk);
+        }
+
+        List<String> command =
+                new ArrayList<>(List.of(SCRIPTS + "/boot", root.toString(), namespace));
+        command.addAll(disks);
+        Path log = directory.resolve(name + ".log");
+        Process container = Program.start(Map.of(), command, log, log);
+        cleanUp.push(() -> {
+            container.destroy(); // powers it off
+            if (!container.waitFor(Duration.ofMinutes(2))) {
+                Program.end(container);
+            }
+        });
+        Server server = new Server(name, address, root, disks);
+        Waiting.until(
+                name + " is up",
+                TIMEOUT,
+                () -> ssh(server, "true").exitCode() == 0,
+                () -> Files.readString(log));
+        return server;
+    }
+
+    Program.Result ssh(Server server, String script) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("ssh"));
+        command.addAll(sshOptions());
+        command.addAll(List.of("root@" + server.address, script));
+        return Program.run(TIMEOUT, Map.of(), command);
+    }
+
+    private void namespace(String name) throws IOException, InterruptedException {
+        ip("netns add " + name);
+        cleanUp.push(() -> ip("netns del " + name));
+    }
+
+    private static void ip(String arguments) throws IOException, InterruptedException {
+        run(("ip " + arguments).split(" "));
+    }
+
+    private static String run(String... command) throws IOException, InterruptedException {
+        return Program.run(TIMEOUT, command).orThrow().output();
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        while (!cleanUp.isEmpty()) {
+            cleanUp.pop().run();
+        }
+    }
+}
