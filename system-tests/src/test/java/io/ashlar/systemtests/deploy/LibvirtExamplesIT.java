@@ -28,7 +28,8 @@ final class LibvirtExamplesIT {
         assertThat(disks).isNotEmpty();
         for (String disk : disks) {
             Path file = Files.writeString(directory.resolve("domain.xml"), DOMAIN.formatted(disk));
-            Program.run(Duration.ofMinutes(1), "virt-xml-validate", file.toString(), "domain").orThrow();
+            Program.run(Duration.ofMinutes(1), "virt-xml-validate", file.toString(), "domain")
+                    .orThrow();
         }
     }
 }
