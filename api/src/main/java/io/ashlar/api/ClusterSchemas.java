@@ -224,6 +224,7 @@ public final class ClusterSchemas {
     /**
      * How a node's devices fill, for the others.
      *
+     * @param availableBytes what hosts can still write to them, without the reserves
      * @param blocks about how many of each pool it holds, by the pool's id
      * @param bytesPerDay by which they fill; absent while too little is known
      * @param samples that it rests on
@@ -233,6 +234,7 @@ public final class ClusterSchemas {
             int node,
             long capacityBytes,
             long usedBytes,
+            long availableBytes,
             SortedMap<Integer, Long> blocks,
             @Nullable Long bytesPerDay,
             int samples,
@@ -242,7 +244,7 @@ public final class ClusterSchemas {
      * What there is room for. Bytes are those on devices, with all copies; only {@code
      * PoolCapacity#leftBytes} are a host's.
      *
-     * @param leftBytes free on the devices of nodes that answer
+     * @param leftBytes what can still be written to the devices of nodes that answer
      * @param promisedBytes what volumes would take if hosts wrote all of them
      * @param silent nodes that do not answer, of which nothing is counted
      * @param loss if asked for: what losing a node would leave

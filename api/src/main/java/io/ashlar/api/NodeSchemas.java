@@ -72,7 +72,8 @@ public final class NodeSchemas {
             @Nullable String directory,
             @Nullable Long fileSystemUsedBytes,
             @Nullable Long fileSystemFreeBytes,
-            @Nullable Long formerLayoutBytes) {}
+            @Nullable Long formerLayoutBytes,
+            @Nullable Long sizeBytes) {}
 
     /** Request: a new device in the place of a failed one; {@code force} even of the last copy. */
     public record ReplaceDevice(@Nullable Boolean force) {}

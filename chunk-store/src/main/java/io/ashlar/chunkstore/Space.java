@@ -8,6 +8,7 @@ package io.ashlar.chunkstore;
  * @param capacityBytes what of that the device has or could still get; less where others take room,
  *     or where the file system keeps some for the system
  * @param usedBytes what the device has taken, empty parts of its files left out
+ * @param reservedBytes of the capacity, what hosts cannot write to
  * @param writable whether new writes should be sent; false somewhat before the device refuses them,
  *     so that those on their way are still taken, and long before it could fail for lack of space.
  *     It tells of room alone: hosts are told of a full disk by another status than of a broken one
@@ -17,6 +18,7 @@ public record Space(
         long sizeBytes,
         long capacityBytes,
         long usedBytes,
+        long reservedBytes,
         boolean writable,
         FileSystem fileSystem) {
     /**
@@ -27,6 +29,11 @@ public record Space(
      *     system
      */
     public record FileSystem(long usedBytes, long freeBytes) {}
+
+    /** About how much more hosts can write. */
+    public long availableBytes() {
+        return writable ? Math.max(0, capacityBytes - usedBytes - reservedBytes) : 0;
+    }
 
     /** What is left for the device, in percent of its size. */
     public double freePercent() {

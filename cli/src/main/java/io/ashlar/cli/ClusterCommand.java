@@ -104,6 +104,10 @@ final class ClusterCommand {
     }
 
     static long seconds(Connection connection, String text) {
+        if (TimeSpan.isAmbiguous(text)) {
+            throw connection.usage(
+                    "'" + text + "' could mean minutes or months; write for example 1min or 30d");
+        }
         return TimeSpan.seconds(text)
                 .orElseThrow(() ->
                         connection.usage(

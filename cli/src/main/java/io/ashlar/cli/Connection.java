@@ -59,6 +59,12 @@ final class Connection {
         return spec.commandLine().getOut();
     }
 
+    void warn(String warning) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("ashlar: warning: " + warning);
+        err.flush();
+    }
+
     ParameterException usage(String message) {
         return new ParameterException(spec.commandLine(), message);
     }

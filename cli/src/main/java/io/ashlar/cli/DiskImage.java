@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class DiskImage {
     private static final String OR_PLAIN =
             "; if the volume is to have just these bytes, add --plain";
+
+    private static final Duration SCAN_MAX = Duration.ofSeconds(5);
+    private static final int PIECE_BYTES = 1 << 20;
 
     private final String name;
     private final @Nullable Path file;
@@ -66,6 +70,14 @@ final class DiskImage {
         }
         if (kind.way() == ImageKind.Way.FILTER) {
             throw compressed(kind);
+        }
+        if (kind.way() == ImageKind.Way.NONE) {
+            throw CliException.failed(
+                    name
+                            + " is "
+                            + kind.words()
+                            + ", not a disk; import the disk files that it names"
+                            + OR_PLAIN);
         }
         if (file == null || bytes == PlainContents.UNKNOWN) {
             throw CliException.failed(
@@ -158,16 +170,15 @@ final class DiskImage {
         String unpack =
                 kind.program() + (file == null ? "" : " " + TypedCommand.quote(file.toString()));
         String missing = "";
-        byte[] inside = new byte[0];
+        ImageKind inner = null;
         if (file != null && bytes != PlainContents.UNKNOWN) {
             try {
-                inside = firstBytes(kind.program(), file);
+                inner = kindInside(kind.program(), file);
             } catch (IOException e) {
                 missing =
                         " (needs " + kind.program().split(" ", -1)[0] + ", which is missing here)";
             }
         }
-        ImageKind inner = ImageKind.of(inside, new byte[0]);
         String how;
         if (inner == ImageKind.TAR) {
             how =
@@ -197,17 +208,33 @@ final class DiskImage {
         return CliException.failed(name + " is " + kind.words() + ", " + how + missing + OR_PLAIN);
     }
 
-    /** As much of what is in it as tells its kind. */
-    private static byte[] firstBytes(String program, Path file) throws IOException {
+    /** What a compressed file holds; null for plain contents. */
+    private static @Nullable ImageKind kindInside(String program, Path file) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.split(" ", -1)));
         command.add(file.toString());
         Process process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try (InputStream in = process.getInputStream()) {
-            return in.readNBytes(VhdFooter.BYTES);
+            ImageKind kind = ImageKind.of(in.readNBytes(VhdFooter.BYTES), new byte[0]);
+            return kind == null && isFixedVhd(in, file) ? ImageKind.VHD : kind;
         } finally {
             process.destroy();
         }
+    }
+
+    /** A fixed VHD shows only at its end. If that is too far off, the file's name decides. */
+    private static boolean isFixedVhd(InputStream in, Path file) throws IOException {
+        long deadline = System.nanoTime() + SCAN_MAX.toNanos();
+        byte[] end = new byte[0];
+        for (byte[] piece = in.readNBytes(PIECE_BYTES);
+                piece.length > 0;
+                piece = in.readNBytes(PIECE_BYTES)) {
+            if (System.nanoTime() - deadline > 0) {
+                return file.toString().matches("(?i).*\\.vhd\\.\\w+");
+            }
+            end = Import.lastOf(end, piece);
+        }
+        return VhdFooter.atEndOf(end) != null;
     }
 
     /** A stream that ends after so many bytes. */

@@ -20,6 +20,12 @@ final class HostCommand {
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
         JsonNode json =
                 connection.client().change("POST", "/v1/hosts", new HostSchemas.CreateHost(host));
+        if (!host.strip().matches("(?i)([in]qn|eui|naa)\\..*")) {
+            connection.warn(
+                    "'"
+                            + host
+                            + "' is not an IQN, EUI, NAA or NQN; the host must log in with exactly this name");
+        }
         connection.print(json, () -> "host " + host + " created\n");
     }
 

@@ -1,7 +1,9 @@
 package io.ashlar.cli;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What is not the plain contents of a disk, told by its own contents, whatever its name. */
@@ -20,14 +22,24 @@ enum ImageKind {
     DMG("a DMG image", Way.QEMU, "dmg", 0),
     GZIP("compressed", Way.FILTER, "gzip -dc", 0, "\u001F\u008B\b", "\u001F\u009D"),
     XZ("compressed", Way.FILTER, "xz -dc", 0, "\u00FD7zXZ\0"),
-    ZSTD("compressed", Way.FILTER, "zstd -dc", 0, "(\u00B5/\u00FD"),
+    /** It has no magic number: the usual properties, then a size that is unknown or plausible. */
+    LZMA(
+            "compressed",
+            Way.FILTER,
+            "xz -dc",
+            0,
+            "]\0\0??" + "\u00FF".repeat(8),
+            "]\0\0????????\0\0\0"),
+    /** Also behind a skippable frame, with which pzstd begins. */
+    ZSTD("compressed", Way.FILTER, "zstd -dc", 0, "(\u00B5/\u00FD", "?*M\u0018"),
     BZIP2("compressed", Way.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
     LZ4("compressed", Way.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
     LZIP("compressed", Way.FILTER, "lzip -dc", 0, "LZIP"),
     TAR("a tar archive (OVA files are, too)", Way.ARCHIVE, "tar -xvkf", 0),
     ZIP("a zip archive", Way.ARCHIVE, "unzip", 0, "PK\u0003\u0004"),
     SEVEN_ZIP("a 7z archive", Way.ARCHIVE, "7z x", 0, "7z\u00BC\u00AF\u0027\u001C"),
-    RAR("a rar archive", Way.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007");
+    RAR("a rar archive", Way.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
+    OVF("the OVF description of a virtual machine", Way.NONE, "", 0);
 
     /** How one comes to the disk. */
     enum Way {
@@ -36,11 +48,16 @@ enum ImageKind {
         /** A program writes what is in it to a pipe. */
         FILTER,
         /** A program makes files of what is in it. */
-        ARCHIVE
+        ARCHIVE,
+        /** It only names the files that hold disks. */
+        NONE
     }
 
     private static final byte[] DMG_TRAILER = "koly".getBytes(StandardCharsets.US_ASCII);
     private static final int TRAILER_BYTES = 512;
+
+    private static final int TEXT_BYTES_MAX = 4096;
+    private static final Pattern OVF_ROOT = Pattern.compile("<(\\w+:)?Envelope\\b");
 
     private static final int TAR_BLOCK = 512;
     private static final int TAR_CHECKSUM = 148;
@@ -79,8 +96,12 @@ enum ImageKind {
                 }
             }
         }
-        if (isVmdkDescriptor(start)) {
+        String text = text(start);
+        if (isVmdkDescriptor(text)) {
             return VMDK;
+        }
+        if (text.stripLeading().startsWith("<") && OVF_ROOT.matcher(text).find()) {
+            return OVF;
         }
         if (isTar(start)) {
             return TAR;
@@ -110,11 +131,18 @@ enum ImageKind {
         return true;
     }
 
+    /** The beginning as text, without a byte order mark. */
+    private static String text(byte[] start) {
+        int mark = start.length < 2 ? 0 : ((start[0] & 0xFF) << 8) | (start[1] & 0xFF);
+        Charset charset =
+                mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        String text = new String(start, 0, Math.min(start.length, TEXT_BYTES_MAX), charset);
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+    }
+
     /** The text that names the files which a VMDK image consists of: first comments, then this. */
-    private static boolean isVmdkDescriptor(byte[] start) {
-        int length = Math.min(start.length, TAR_BLOCK);
-        return new String(start, 0, length, StandardCharsets.ISO_8859_1)
-                .lines()
+    private static boolean isVmdkDescriptor(String text) {
+        return text.lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .findFirst()

@@ -357,7 +357,7 @@ final class Import {
         }
     }
 
-    private static byte[] lastOf(byte[] before, byte[] piece) {
+    static byte[] lastOf(byte[] before, byte[] piece) {
         byte[] both = Arrays.copyOf(before, before.length + piece.length);
         System.arraycopy(piece, 0, both, before.length, piece.length);
         return Arrays.copyOfRange(both, Math.max(0, both.length - VhdFooter.BYTES), both.length);

@@ -54,7 +54,7 @@ final class ScheduleCommand {
                             paramLabel = "TIME",
                             description =
                                     "How long after the full hour, or after midnight UTC, for"
-                                            + " example 30min; default: at once.")
+                                            + " example 30min or 02:00; default: at once.")
                     @Nullable String at,
             @Option(
                             names = "--keep",
@@ -67,7 +67,10 @@ final class ScheduleCommand {
                 new SnapshotSchemas.SetSchedule(
                         volumes,
                         ClusterCommand.seconds(connection, every),
-                        at == null ? null : ClusterCommand.seconds(connection, at),
+                        at == null
+                                ? null
+                                : TimeSpan.secondsOfDay(at)
+                                        .orElseGet(() -> ClusterCommand.seconds(connection, at)),
                         keep);
         Losses losses = caution.isTold() ? Losses.of(connection, name, path, wanted) : Losses.NONE;
         if (losses.equals(Losses.NONE) && !caution.isDryRun()) {

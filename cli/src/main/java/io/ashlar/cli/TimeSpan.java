@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,23 +10,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Lengths of time as people type them: {@code 90s}, {@code 10min}, {@code 1 hour}, {@code 1h30m}.
+ * Lengths of time as people type them: {@code 90s}, {@code 10min}, {@code 1 hour}, {@code 1h30m},
+ * {@code 1.5h}.
  */
 final class TimeSpan {
-    private static final Pattern PART = Pattern.compile("([0-9]{1,9})\\s*([a-z]+)\\s*");
+    private static final Pattern PART =
+            Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\s*([a-z]+)\\s*");
+    private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?[0-9]|2[0-3]):([0-5][0-9])");
     private static final Map<String, Long> SECONDS =
             Map.of("s", 1L, "min", 60L, "h", 3_600L, "d", 86_400L, "w", 604_800L);
 
     private TimeSpan() {}
 
-    /** Seconds of such a text; nothing if it is none. */
+    /** Whether it is a number and a capital M, which other programs read as months. */
+    static boolean isAmbiguous(String text) {
+        return text.strip().matches("[0-9.]+\\s*M");
+    }
+
+    /** Seconds of such a text; nothing if it is none, or no whole number of seconds. */
     static Optional<Long> seconds(String text) {
         String rest = text.strip().toLowerCase(Locale.ROOT);
         if (rest.equals("0")) {
             return Optional.of(0L); // needs no unit
         }
         Matcher part = PART.matcher(rest);
-        long sum = 0;
+        BigDecimal sum = BigDecimal.ZERO;
         long before = Long.MAX_VALUE;
         int end = 0;
         while (end < rest.length()) {
@@ -33,11 +42,23 @@ final class TimeSpan {
             if (unit == null || unit >= before) {
                 return Optional.empty();
             }
-            sum += Long.parseLong(part.group(1)) * unit;
+            sum = sum.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit)));
             before = unit;
             end = part.end();
         }
-        return end == 0 ? Optional.empty() : Optional.of(sum);
+        boolean isWhole = sum.stripTrailingZeros().scale() <= 0;
+        return end == 0 || !isWhole || isAmbiguous(text)
+                ? Optional.empty()
+                : Optional.of(sum.longValue());
+    }
+
+    /** Seconds since midnight of a time such as {@code 02:00}; nothing if it is none. */
+    static Optional<Long> secondsOfDay(String text) {
+        Matcher time = TIME_OF_DAY.matcher(text.strip());
+        return time.matches()
+                ? Optional.of(
+                        Long.parseLong(time.group(1)) * 3_600 + Long.parseLong(time.group(2)) * 60)
+                : Optional.empty();
     }
 
     private static @org.jspecify.annotations.Nullable Long unit(String word) {

@@ -560,15 +560,28 @@ class CommandLineTest {
         "2 Hours, 7200",
         "1h30m, 5400",
         "1 day 2 h, 93600",
-        "2w, 1209600"
+        "2w, 1209600",
+        "1.5h, 5400",
+        "1H30M, 5400",
+        "1m, 60"
     })
     void readsTimes(String text, long seconds) {
         assertThat(TimeSpan.seconds(text)).hasValue(seconds);
     }
 
+    @Test
+    void readsTimesOfDay() {
+        assertThat(TimeSpan.secondsOfDay("02:00")).hasValue(7200L);
+        assertThat(TimeSpan.secondsOfDay("2:30")).hasValue(9000L);
+        assertThat(TimeSpan.secondsOfDay("24:00")).isEmpty();
+    }
+
     /** Protects from another time than was meant. */
     @ParameterizedTest
-    @ValueSource(strings = {"", "10", "1 month", "30m1h", "1h1h", "-1h", "h", "10ms", "1.5h"})
+    @ValueSource(
+            strings = {
+                "", "10", "1 month", "30m1h", "1h1h", "-1h", "h", "10ms", "1.5s", "1M", "6 M"
+            })
     void refusesWhatIsNoTime(String text) {
         assertThat(TimeSpan.seconds(text)).isEmpty();
     }

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("interfaces")
 @Tag("needs.qemu-utils")
 @Tag("needs.xz-utils")
+@Tag("needs.zstd")
 class ImagesIT {
     private static final int MIB = 1 << 20;
     private static final int DISK_BYTES = 3 * MIB;
@@ -137,6 +138,9 @@ class ImagesIT {
             value = {
                 "gzip -c disk > 'my disk.img.gz'                    | my disk.img.gz  |",
                 "xz -0c disk > disk.xz                              | disk.xz         |",
+                "xz -0c --format=lzma disk > disk.lzma              | disk.lzma       |",
+                "pzstd -q -c disk > disk.zst                        | disk.zst        |",
+                "qemu-img convert -O vpc -o subformat=fixed,force_size=on disk d && gzip -c d > d.gz | d.gz |",
                 "bzip2 -1c disk > disk.bz2                          | disk.bz2        |",
                 "tar -czf disk.tgz disk && rm disk                  | disk.tgz        | disk",
                 "tar -cf disk.ova disk && rm disk                   | disk.ova        | disk",

@@ -206,6 +206,22 @@ class ImportTest {
         return ImageKind.of(start, new byte[0]);
     }
 
+    /** Protects from a volume that holds the description of a disk, however that was saved. */
+    @Test
+    void descriptorsAreToldInEveryEncoding() {
+        String vmdk = "# Disk DescriptorFile\r\nversion=1\r\n";
+        String ovf = "<?xml version='1.0'?>\n<!-- a machine -->\n<ovf:Envelope xmlns:ovf='x'>";
+        for (var charset :
+                List.of(
+                        StandardCharsets.UTF_8,
+                        StandardCharsets.UTF_16LE,
+                        StandardCharsets.UTF_16BE)) {
+            assertThat(kind(("\uFEFF" + vmdk).getBytes(charset))).isEqualTo(ImageKind.VMDK);
+            assertThat(kind(("\uFEFF" + ovf).getBytes(charset))).isEqualTo(ImageKind.OVF);
+        }
+        assertThat(kind(ovf.getBytes(StandardCharsets.UTF_8))).isEqualTo(ImageKind.OVF);
+    }
+
     /** Protects from images of other kinds in the same way. */
     @Test
     void imagesAreTold() {

@@ -17,9 +17,9 @@ public final class ByteSize {
     private ByteSize() {}
 
     /**
-     * Bytes of a text such as {@code 1GiB}. Units are powers of 1024; {@code G} and {@code GiB} are
-     * the same. {@code GB} is refused, as nobody agrees on what it means. Parts of a unit are
-     * rounded up to whole blocks.
+     * Bytes of a text such as {@code 1GiB}. Units are powers of 1024; {@code G}, {@code Gi} and
+     * {@code GiB} are the same. {@code GB} is refused, as nobody agrees on what it means. Parts of
+     * a unit are rounded up to whole blocks.
      *
      * @throws IllegalArgumentException with a message that says what is wrong
      */
@@ -30,7 +30,7 @@ public final class ByteSize {
                     "'" + text + "' is not a size; write for example 512MiB or 1GiB");
         }
         String unit = matcher.group(3).toUpperCase(Locale.ROOT);
-        if (unit.length() == 2) {
+        if (unit.length() == 2 && unit.endsWith("B")) {
             String letter = unit.substring(0, 1);
             throw new IllegalArgumentException(
                     "'" + text + "': write " + letter + "iB, units are powers of 1024");

@@ -12,9 +12,19 @@ class ByteSizeTest {
     /** Protects the sizes that people write. */
     @ParameterizedTest
     @CsvSource({
-        "1GiB, 1073741824", "1 GiB, 1073741824", "1g, 1073741824", "512MiB, 536870912",
-        "4096, 4096", "4096B, 4096", "64KiB, 65536", "2TiB, 2199023255552",
-        "1.5T, 1649267441664", "0.5 GiB, 536870912", "1.1G, 1181118464"
+        "1GiB, 1073741824",
+        "1 GiB, 1073741824",
+        "1g, 1073741824",
+        "512MiB, 536870912",
+        "4096, 4096",
+        "4096B, 4096",
+        "64KiB, 65536",
+        "2TiB, 2199023255552",
+        "1.5T, 1649267441664",
+        "0.5 GiB, 536870912",
+        "1.1G, 1181118464",
+        "10Gi, 10737418240",
+        "512mi, 536870912"
     })
     void readsSizes(String text, long bytes) {
         assertThat(ByteSize.parse(text)).isEqualTo(bytes);

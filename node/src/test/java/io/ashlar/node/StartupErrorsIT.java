@@ -215,6 +215,27 @@ class StartupErrorsIT {
         stop(again);
     }
 
+    /** Protects operators from libraries that read a path as a pattern or as a list. */
+    @Test
+    void directoriesMayHaveAnyName() throws Exception {
+        String odd = "100% (a), ${b} #c";
+        Files.createDirectories(home.resolve(odd + "/metadata"));
+        Files.createDirectories(home.resolve(odd + "/data"));
+        String configuration =
+                configuration(CLUSTER)
+                        .replace("Directory: metadata", "Directory: '" + odd + "/metadata'")
+                        .replace("[data]", "['" + odd + "/data']")
+                        .replace("log: {file: node.log}", "");
+        for (int start = 0; start < 2; start++) {
+            Process node = start(configuration);
+            awaitHealthy();
+            stop(node);
+        }
+        assertThat(home.resolve(odd + "/metadata/node.log")).isNotEmptyFile();
+        assertThat(home.toFile().list())
+                .noneMatch(name -> name.startsWith("100") && !name.equals(odd));
+    }
+
     /** Protects operators from a disk that is full, for the control plane's log or for data. */
     @Test
     void aFullDiskIsToldInOneLine() throws Exception {

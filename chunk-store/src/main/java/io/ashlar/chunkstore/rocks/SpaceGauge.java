@@ -214,14 +214,24 @@ final class SpaceGauge {
 
     synchronized Space space() {
         long used = Math.min(measured.capacity, measured.used + acceptedSince);
-        return new Space(measured.size, measured.capacity, used, isWritable(), measured.fileSystem);
+        return new Space(
+                measured.size,
+                measured.capacity,
+                used,
+                reserved(),
+                isWritable(),
+                measured.fileSystem);
+    }
+
+    private long reserved() {
+        return reserve + indexShare() + reserve / WARNING_PART;
     }
 
     private boolean isWritable() {
         long warning = reserve / WARNING_PART;
         long regions = Math.max(0, growableBytes()) / REGION_BYTES;
         long freePages = measured.usage.freePages + grownSince - (acceptedSince - compressedSince);
-        return free() > reserve + indexShare() + warning
+        return free() > reserved()
                 && freePages + regions * REGION_BYTES > spareBytes() + warning / 2
                 && hasIndexRoom(warning);
     }

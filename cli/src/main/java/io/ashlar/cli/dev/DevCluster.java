@@ -405,12 +405,13 @@ final class DevCluster {
         out.printf("  iscsiadm -m discovery -t sendtargets -p %s%n", first);
         out.printf("  iscsiadm -m node -T %s --login%n", target);
         out.printf("  iscsiadm -m node -T %s --logout%n%n", target);
-        String discovery = settings.at(1, DevSettings.NVME_DISCOVERY_PORT);
-        String asked = discovery.replace(":", " -s ");
-        out.printf("NVMe, all paths at once (as root, after 'modprobe nvme-tcp'):%n");
-        out.printf("  nvme discover -t tcp -a %s%n", asked);
-        out.printf("  nvme connect-all -t tcp -a %s%n", asked);
-        out.printf("  nvme disconnect -n %s%n%n", target.replaceFirst("^iqn", "nqn"));
+        if (node(1).servesNvme()) {
+            String asked = settings.at(1, DevSettings.NVME_DISCOVERY_PORT).replace(":", " -s ");
+            out.printf("NVMe, all paths at once (as root, after 'modprobe nvme-tcp'):%n");
+            out.printf("  nvme discover -t tcp -a %s%n", asked);
+            out.printf("  nvme connect-all -t tcp -a %s%n", asked);
+            out.printf("  nvme disconnect -n %s%n%n", target.replaceFirst("^iqn", "nqn"));
+        }
         if (hasVolume) {
             printUrl(out, url);
         }

@@ -5,6 +5,8 @@ import io.ashlar.cli.setup.NodeJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -172,9 +174,7 @@ final class DevNode {
           liveness: '%s'
           raft: '%s'
           api: '%s'
-          nvme: '%s'
-          nvmeDiscovery: '%s'
-        voters:
+        %svoters:
         %sbootstrap: %s
         metadataDirectory: metadata
         dataDirectories: [%s]
@@ -191,13 +191,47 @@ final class DevNode {
                         settings.at(number, DevSettings.LIVENESS_PORT),
                         settings.at(number, DevSettings.RAFT_PORT),
                         settings.at(number, DevSettings.API_PORT),
-                        settings.at(number, DevSettings.NVME_PORT),
-                        settings.at(number, DevSettings.NVME_DISCOVERY_PORT),
+                        nvmeAddresses(),
                         voters,
                         bootstrap,
                         directories,
                         DevCluster.KEYS,
                         size);
+    }
+
+    /** Lines of the configuration; none if another program has one of the ports. */
+    private String nvmeAddresses() {
+        for (int port : new int[] {DevSettings.NVME_PORT, DevSettings.NVME_DISCOVERY_PORT}) {
+            if (process().isEmpty() && isTaken(port + settings.portOffset())) {
+                System.err.printf(
+                        "ashlar: warning: node %s starts without NVMe/TCP: %s is in use%n",
+                        number, settings.at(number, port));
+                return "";
+            }
+        }
+        return "  nvme: '%s'\n  nvmeDiscovery: '%s'\n"
+                .formatted(
+                        settings.at(number, DevSettings.NVME_PORT),
+                        settings.at(number, DevSettings.NVME_DISCOVERY_PORT));
+    }
+
+    private boolean isTaken(int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(settings.addressOf(number), port));
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    /** Whether it was started with NVMe/TCP. */
+    boolean servesNvme() {
+        try {
+            return Files.readString(directory.resolve("node.yaml")).contains("nvmeDiscovery");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /**

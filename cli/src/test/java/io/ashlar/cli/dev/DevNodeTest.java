@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cli.CliException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +39,21 @@ class DevNodeTest {
         } finally {
             bystander.destroyForcibly().waitFor();
         }
+    }
+
+    /** Protects who has another NVMe target on the machine: iSCSI is still served. */
+    @Test
+    void leavesNvmeOutIfItsPortIsTaken() throws Exception {
+        DevNode node = new DevNode(SETTINGS, directory, 2);
+        try (var taken = new ServerSocket(9009, 1, InetAddress.ofLiteral("127.0.0.2"))) {
+            node.prepare(true);
+        }
+        assertThat(directory.resolve("node2/node.yaml"))
+                .content()
+                .contains("'\nvoters:")
+                .doesNotContain("nvme");
+        node.prepare(true);
+        assertThat(node.servesNvme()).isTrue();
     }
 
     /** Protects who takes the disk away after 'stop': the node has closed its files. */

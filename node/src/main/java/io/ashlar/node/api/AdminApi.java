@@ -628,7 +628,7 @@ public final class AdminApi {
                 continue;
             }
             if (route.method().equals(method)) {
-                checkQuery(route, request);
+                checkInput(route, request);
                 return method.equals("GET") || route.carriesData()
                         ? route.handler().handle(request, parameters)
                         : changes.handle(
@@ -658,17 +658,30 @@ public final class AdminApi {
                 405, ApiResponse.JSON, Json.MAPPER.writeValueAsBytes(failure), allow);
     }
 
-    /** What the contract does not name is refused, so that no route can forget to. */
-    private static void checkQuery(Route route, ApiRequest request) {
-        if (request.query().isEmpty()) {
+    /**
+     * A change is refused if it has a parameter or a body that the contract does not name: a
+     * mistyped or misplaced {@code dryRun} must not let it happen. Reads ignore what they do not
+     * know, since monitors and browsers add parameters of their own.
+     */
+    private static void checkInput(Route route, ApiRequest request) {
+        if (route.method().equals("GET")) {
             return;
         }
-        Set<String> known =
-                new HashSet<>(Contract.queryOf(route.method(), String.join("/", route.pattern())));
-        if (!route.method().equals("GET") && !route.carriesData()) {
-            known.add(DRY_RUN); // where it cannot be, the handler says why
+        String path = String.join("/", route.pattern());
+        if (request.hasBody()
+                && !route.carriesData()
+                && !Contract.takesBody(route.method(), path)) {
+            throw ApiException.invalid(
+                    "this operation takes no body, and nothing was done",
+                    "leave the body out; options such as dryRun go into the query");
         }
-        request.checkQuery(known);
+        if (!request.query().isEmpty()) {
+            Set<String> known = new HashSet<>(Contract.queryOf(route.method(), path));
+            if (!route.carriesData()) {
+                known.add(DRY_RUN); // where it cannot be, the handler says why
+            }
+            request.checkQuery(known);
+        }
     }
 
     private static @org.jspecify.annotations.Nullable Map<String, String> match(
@@ -681,7 +694,8 @@ public final class AdminApi {
             String expected = pattern.get(i);
             String found = segments.get(i);
             if (expected.startsWith("{")) {
-                parameters.put(expected.substring(1, expected.length() - 1), found);
+                parameters.put(
+                        expected.substring(1, expected.length() - 1), ApiPath.unescaped(found));
             } else if (!expected.equals(found)) {
                 return null;
             }

@@ -1,6 +1,7 @@
 package io.ashlar.node.api;
 
 import java.lang.invoke.MethodType;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +19,7 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
  * A request without its transport.
  *
  * @param method GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS
- * @param path decoded, without the query
+ * @param path without the query; see {@link ApiPath}
  * @param query one value each
  * @param body may be empty
  * @param caller who asks
@@ -61,6 +62,13 @@ record ApiRequest(
                                         : "there are: " + String.join(", ", new TreeSet<>(known))));
             }
         }
+    }
+
+    /**
+     * Whether the body says anything; clients send an empty object where there is nothing to say.
+     */
+    boolean hasBody() {
+        return !new String(body, StandardCharsets.ISO_8859_1).matches("\\s*(\\{\\s*}|null)?\\s*");
     }
 
     /** The body as a record; unknown fields are refused by name. */

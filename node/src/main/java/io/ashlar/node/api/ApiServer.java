@@ -101,7 +101,7 @@ public final class ApiServer implements AutoCloseable {
 
     private void answer(ServerRequest request, ServerResponse response) {
         String method = request.prologue().method().text();
-        String path = request.path().path();
+        String path = ApiPath.of(request.path().rawPath(), request.path().path());
         if (!api.carriesData(method, path)) {
             answer(request, response, method, path, BODY_BYTES_MAX);
             return;

@@ -33,6 +33,7 @@ final class CapacityHandlers {
     ClusterSchemas.LocalCapacity local() {
         long capacity = 0;
         long used = 0;
+        long available = 0;
         SortedMap<Integer, Long> blocks = new TreeMap<>();
         List<ChunkDevice> devices =
                 local.devices().stream()
@@ -43,6 +44,7 @@ final class CapacityHandlers {
             Space space = device.space();
             capacity += space.capacityBytes();
             used += space.usedBytes();
+            available += space.availableBytes();
             blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
         }
         Growth growth = local.growth();
@@ -50,6 +52,7 @@ final class CapacityHandlers {
                 local.self().node().value(),
                 capacity,
                 used,
+                available,
                 blocks,
                 growth.isKnown() ? growth.bytesPerDay() : null,
                 growth.samples(),

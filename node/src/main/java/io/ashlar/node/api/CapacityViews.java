@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,13 +32,13 @@ final class CapacityViews {
      * @param lost a node, for what its loss would leave
      */
     ClusterSchemas.Capacity all(@Nullable NodeId lost) {
-        long capacity = sum(_ -> true, true);
-        long used = sum(_ -> true, false);
+        long capacity = sum(_ -> true, LocalCapacity::capacityBytes);
+        long used = sum(_ -> true, LocalCapacity::usedBytes);
         return new ClusterSchemas.Capacity(
                 capacity,
                 used,
                 state.pools().values().stream().mapToLong(p -> promised(p, _ -> true)).sum(),
-                capacity - used,
+                sum(_ -> true, LocalCapacity::availableBytes),
                 state.pools().values().stream().map(this::pool).toList(),
                 domains(),
                 filling(),
@@ -48,13 +49,11 @@ final class CapacityViews {
                 lost == null ? null : loss(lost));
     }
 
-    private long sum(Predicate<NodeId> nodes, boolean capacity) {
+    private long sum(Predicate<NodeId> nodes, ToLongFunction<LocalCapacity> bytes) {
         return answers.entrySet().stream()
                 .filter(answer -> nodes.test(answer.getKey()))
-                .mapToLong(answer ->
-                        capacity
-                                ? answer.getValue().capacityBytes()
-                                : answer.getValue().usedBytes())
+                .map(Map.Entry::getValue)
+                .mapToLong(bytes)
                 .sum();
     }
 
@@ -95,7 +94,7 @@ final class CapacityViews {
         for (Map.Entry<NodeId, Integer> share : groups.entrySet()) {
             LocalCapacity node = answers.get(share.getKey());
             if (node != null) {
-                double free = Math.max(0, node.capacityBytes() - node.usedBytes());
+                double free = node.availableBytes();
                 least = Math.min(least, free * pool.pgCount() / share.getValue());
             }
         }
@@ -120,8 +119,8 @@ final class CapacityViews {
                 long copies = group.targets().stream().filter(nodes::contains).count();
                 promised += copies * promisedPerGroup.getOrDefault(group.id().pool(), 0L);
             }
-            long capacity = sum(nodes::contains, true);
-            long used = sum(nodes::contains, false);
+            long capacity = sum(nodes::contains, LocalCapacity::capacityBytes);
+            long used = sum(nodes::contains, LocalCapacity::usedBytes);
             views.add(
                     new ClusterSchemas.DomainCapacity(
                             name,
@@ -129,7 +128,7 @@ final class CapacityViews {
                             capacity,
                             used,
                             promised,
-                            capacity - used));
+                            sum(nodes::contains, LocalCapacity::availableBytes)));
         });
         return views;
     }
@@ -151,7 +150,7 @@ final class CapacityViews {
                 continue;
             }
             perDay += rate;
-            double left = (double) (node.capacityBytes() - node.usedBytes()) / Math.max(1, rate);
+            double left = (double) node.availableBytes() / Math.max(1, rate);
             if (rate > 0 && (days == null || left < days)) {
                 days = left;
                 first = node.node();
@@ -195,9 +194,12 @@ final class CapacityViews {
                                 + " anew");
             }
         }
-        long capacity = sum(node -> !node.equals(lost), true);
+        long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);
         // Without a place for its copies, the others keep what they have.
-        long used = isRemade ? sum(_ -> true, false) : sum(node -> !node.equals(lost), false);
+        long used =
+                isRemade
+                        ? sum(_ -> true, LocalCapacity::usedBytes)
+                        : sum(node -> !node.equals(lost), LocalCapacity::usedBytes);
         if (used > capacity) {
             problems.add(
                     "the others have no room for all of its copies; add devices or a node, or"

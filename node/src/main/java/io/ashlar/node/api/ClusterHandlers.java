@@ -72,7 +72,8 @@ final class ClusterHandlers {
                 device.directory().toString(),
                 space == null ? null : space.fileSystem().usedBytes(),
                 space == null ? null : space.fileSystem().freeBytes(),
-                device.device().map(ChunkDevice::formerBytes).orElse(null));
+                device.device().map(ChunkDevice::formerBytes).orElse(null),
+                space == null ? null : space.sizeBytes());
     }
 
     ClusterSchemas.Status status() {

@@ -110,7 +110,8 @@ final class ClusterViews {
     }
 
     private static NodeSchemas.Device unknown(UUID id) {
-        return new NodeSchemas.Device(id, null, null, null, null, null, null, null, null, null);
+        return new NodeSchemas.Device(
+                id, null, null, null, null, null, null, null, null, null, null);
     }
 
     /**
@@ -145,7 +146,9 @@ final class ClusterViews {
                                     + device.id()
                                     + "' puts a new one in its place");
                 } else if (Boolean.FALSE.equals(device.writable())) {
-                    warnings.add(name + " is full, and writes are refused; delete or trim");
+                    warnings.add(
+                            name
+                                    + " is full, and writes are refused; discard unused blocks on the hosts (fstrim), or delete snapshots or volumes. A deleted volume keeps its space until 'ashlar volume purge' takes it out of the trash");
                 } else if (Boolean.TRUE.equals(device.nearlyFull())) {
                     warnings.add(name + " is nearly full");
                 }

@@ -41,6 +41,14 @@ public final class Contract {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
+    static boolean takesBody(String method, String path) {
+        return document()
+                .path("paths")
+                .path(path)
+                .path(method.toLowerCase(Locale.ROOT))
+                .has("requestBody");
+    }
+
     private static JsonNode resolved(JsonNode parameter) {
         JsonNode reference = parameter.path("$ref");
         return reference.isMissingNode()

@@ -25,6 +25,10 @@ final class HostHandlers {
     private static final Pattern NAME =
             Pattern.compile("([in]qn\\.[!-+\\--~]+|eui\\.[0-9a-f]{16}|naa\\.([0-9a-f]{16}){1,2})");
 
+    /** Against the RFC, but libiscsi and others log in with such names. */
+    private static final Pattern PLAIN_NAME =
+            Pattern.compile("(?!(?:[in]qn|eui|naa)\\.)[!-+\\--~]+");
+
     private final ControlAccess control;
     private final KeyHandlers keys;
 
@@ -52,9 +56,9 @@ final class HostHandlers {
             throw ApiException.invalid("'name' is missing", "give the host's initiator name");
         }
         String name = InitiatorName.normalized(request.name());
-        if (!NAME.matcher(name).matches()) {
+        if (!NAME.matcher(name).matches() && !PLAIN_NAME.matcher(name).matches()) {
             throw ApiException.invalid(
-                    "'" + request.name() + "' is the name of no initiator",
+                    "'" + request.name() + "' is not an initiator name",
                     "give the one that the host itself shows, such as"
                             + " iqn.1993-08.org.debian:01:abc; Linux has it in"
                             + " /etc/iscsi/initiatorname.iscsi, and for NVMe in"

@@ -4,6 +4,7 @@ import io.ashlar.node.OperatorException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -137,10 +138,11 @@ final class Section {
         }
         JsonNode value = required(key, "true or false");
         String text = value.isValueNode() ? value.asString().strip() : "";
-        if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-            throw wrong(key, "'" + text + "' is not true or false; write one of them");
-        }
-        return text.equalsIgnoreCase("true");
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
+            default -> throw wrong(key, "'" + text + "' is not true or false; write one of them");
+        };
     }
 
     /** Refuses keys that nobody asked for. Call it when everything has been read. */

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
@@ -63,12 +62,9 @@ public final class Logging {
         RollingFileAppender<ILoggingEvent> appender = new RollingFileAppender<>();
         appender.setFile(path.toString());
 
-        FixedWindowRollingPolicy window = new FixedWindowRollingPolicy();
+        NumberedLogFiles window = new NumberedLogFiles(path, FILES_MAX);
         window.setContext(context);
         window.setParent(appender);
-        window.setFileNamePattern(path + ".%i");
-        window.setMinIndex(1);
-        window.setMaxIndex(FILES_MAX);
         window.start();
 
         SizeBasedTriggeringPolicy<ILoggingEvent> trigger = new SizeBasedTriggeringPolicy<>();

@@ -138,6 +138,10 @@ final class Metrics implements AutoCloseable {
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
+        Gauge.builder("ashlar.device.size", device, d -> d.space().sizeBytes())
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
         Gauge.builder("ashlar.device.used", device, d -> d.space().usedBytes())
                 .baseUnit("bytes")
                 .tags(tags)

@@ -1348,11 +1348,12 @@ components:
         problems: {type: array, items: {type: string}}
     LocalCapacity:
       type: object
-      required: [node, capacityBytes, usedBytes, blocks, samples, seconds]
+      required: [node, capacityBytes, usedBytes, availableBytes, blocks, samples, seconds]
       properties:
         node: {type: integer}
         capacityBytes: {type: integer, format: int64}
         usedBytes: {type: integer, format: int64}
+        availableBytes: {type: integer, format: int64, description: 'What hosts can still write, without the reserves'}
         blocks: {type: object, additionalProperties: {type: integer, format: int64}, description: About how many of each pool it holds}
         bytesPerDay: {type: [integer, 'null'], format: int64}
         samples: {type: integer}
@@ -1460,6 +1461,7 @@ components:
         fileSystemUsedBytes: {type: [integer, 'null'], format: int64}
         fileSystemFreeBytes: {type: [integer, 'null'], format: int64}
         formerLayoutBytes: {type: [integer, 'null'], format: int64, description: 'Still to be moved from where a former version stored them, about'}
+        sizeBytes: {type: [integer, 'null'], format: int64, description: 'Of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
     ReplaceDevice:
       type: object
       additionalProperties: false

@@ -190,6 +190,12 @@ class AdminApiTest extends ApiFixture {
         for (String route : api.routes()) {
             String[] words = route.split(" ");
             String path = words[1].replaceAll("\\{volume}", "db").replaceAll("\\{[^}]*}", "1");
+            if (words[0].equals("GET")) {
+                assertThat(query("GET", path, "_=1", "").status())
+                        .as(route)
+                        .isEqualTo(send("GET", path, "").status());
+                continue;
+            }
             ClusterSchemas.Failure failure =
                     failure(query(words[0], path, "dryrun=true", "{}"), 400);
             assertThat(failure.message()).as(route).contains("'dryrun'");
@@ -197,6 +203,24 @@ class AdminApiTest extends ApiFixture {
         assertThat(metadata.state()).isEqualTo(before);
         assertThat(failure(query("DELETE", "/v1/volumes/db", "dryrun=true", ""), 400).remedy())
                 .contains("dryRun", "now");
+    }
+
+    /** Protects data from an option in the wrong place: no change ignores what its body says. */
+    @Test
+    void refusesABodyThatAnOperationDoesNotRead() {
+        create("{\"name\": \"db\", \"size\": \"1GiB\"}");
+        var before = metadata.state();
+        for (String route : api.routes()) {
+            String[] words = route.split(" ");
+            String path = words[1].replaceAll("\\{volume}", "db").replaceAll("\\{[^}]*}", "1");
+            if (!words[0].equals("GET") && !api.carriesData(words[0], path)) {
+                assertThat(send(words[0], path, "{\"dryRun\": true}").status())
+                        .as(route)
+                        .isEqualTo(400);
+            }
+        }
+        assertThat(metadata.state()).isEqualTo(before);
+        assertThat(send("DELETE", "/v1/volumes/db", "{ }").status()).isLessThan(300);
     }
 
     /** Protects who writes a program from reading about ours. */

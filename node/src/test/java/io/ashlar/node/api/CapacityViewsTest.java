@@ -13,7 +13,22 @@ import org.junit.jupiter.api.Test;
 
 class CapacityViewsTest {
     private static LocalCapacity node(int id, long capacity, long used) {
-        return new LocalCapacity(id, capacity, used, new TreeMap<>(), null, 0, 0);
+        return new LocalCapacity(id, capacity, used, capacity - used, new TreeMap<>(), null, 0, 0);
+    }
+
+    /** Protects who plans by it: reserves are no space for hosts. */
+    @Test
+    void aFullClusterHasNothingLeft() {
+        Map<NodeId, LocalCapacity> answers = new TreeMap<>();
+        for (int id = 1; id <= 3; id++) {
+            answers.put(
+                    new NodeId(id),
+                    new LocalCapacity(id, 1_000, 700, 0, new TreeMap<>(), null, 0, 0));
+        }
+        var capacity = new CapacityViews(Fixtures.founded().state(), answers).all(null);
+        assertThat(capacity.leftBytes()).isZero();
+        assertThat(capacity.pools().getFirst().leftBytes()).isZero();
+        assertThat(capacity.failureDomains()).allMatch(domain -> domain.leftBytes() == 0);
     }
 
     /** Protects who plans by it: large nodes are no room for copies that a small one must hold. */

@@ -205,7 +205,7 @@ class HostsApiTest extends ApiFixture {
 
     /** Protects from hosts that never come: no initiator has such a name. */
     @ParameterizedTest
-    @ValueSource(strings = {"esx1", "iqn.x:a,b", "iqn.x:a b", "eui.123", "naa.x", "iqn."})
+    @ValueSource(strings = {"esx 1", "iqn.x:a,b", "iqn.x:a b", "eui.123", "naa.x", "iqn."})
     void refusesWhatIsNoNameOfAnInitiator(String name) {
         String body = "{\"name\": \"" + name + "\"}";
         assertThat(failure(send("POST", "/v1/hosts", body), 400).remedy()).contains("iqn.");
@@ -215,8 +215,11 @@ class HostsApiTest extends ApiFixture {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "iqn.1991-05.com.microsoft:my_host.example", "EUI.02004567A425678D",
-                "naa.52004567BA64678D", "naa.62004567BA64678D0123456789ABCDEF"
+                "iqn.1991-05.com.microsoft:my_host.example",
+                "EUI.02004567A425678D",
+                "naa.52004567BA64678D",
+                "naa.62004567BA64678D0123456789ABCDEF",
+                "backup1"
             })
     void takesEveryFormOfName(String name) {
         assertThat(send("POST", "/v1/hosts", "{\"name\": \"" + name + "\"}").status())

@@ -229,4 +229,19 @@ class ConfigurationFileTest {
                 .hasMessageContaining(
                         "node.yaml:" + (line.startsWith("\t") ? 5 : 6) + ": has a tab");
     }
+
+    /** Protects who writes YAML 1.1, as Ansible does. */
+    @Test
+    void readsYesAndNo() throws IOException {
+        assertThat(
+                        ConfigurationFile.read(
+                                        write(GOOD.replace("bootstrap: true", "bootstrap: no")))
+                                .bootstrap())
+                .isFalse();
+        assertThat(
+                        ConfigurationFile.read(
+                                        write(GOOD.replace("bootstrap: true", "bootstrap: Yes")))
+                                .bootstrap())
+                .isTrue();
+    }
 }

@@ -316,6 +316,7 @@ public final class SimDevice implements ChunkDevice {
                 CAPACITY_BYTES,
                 CAPACITY_BYTES,
                 used,
+                0,
                 !disk.isNearlyFull(),
                 new Space.FileSystem(used, CAPACITY_BYTES - used));
     }

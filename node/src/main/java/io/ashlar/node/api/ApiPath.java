@@ -1,0 +1,36 @@
+package io.ashlar.node.api;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/**
+ * Paths of requests. They are decoded, except that a slash or a percent sign within a segment stays
+ * escaped: host names may contain both.
+ */
+final class ApiPath {
+    private ApiPath() {}
+
+    /**
+     * @param raw as the client sent it
+     * @param decoded the same, fully decoded
+     */
+    static String of(String raw, String decoded) {
+        String upper = raw.toUpperCase(Locale.ROOT);
+        if (!upper.contains("%2F") && !upper.contains("%25")) {
+            return decoded;
+        }
+        return Arrays.stream(raw.split("/", -1))
+                .map(segment ->
+                        segment.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"))
+                .map(segment -> URLDecoder.decode(segment, StandardCharsets.UTF_8))
+                .map(segment -> segment.replace("%", "%25").replace("/", "%2F"))
+                .collect(Collectors.joining("/"));
+    }
+
+    static String unescaped(String segment) {
+        return segment.replace("%2F", "/").replace("%25", "%");
+    }
+}
