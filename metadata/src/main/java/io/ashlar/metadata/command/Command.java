@@ -242,6 +242,14 @@ public sealed interface Command {
     record CreateReplicatedVolume(Command volume) implements Command {}
 
     /**
+     * Creates a volume and maps it to every host under the lowest free LUN, atomically. The
+     * result's value is the volume's id.
+     *
+     * @param volume one of the three above, or {@link CloneVolume}, with LUN -1
+     */
+    record CreateForEveryHost(Command volume) implements Command {}
+
+    /**
      * From now on a volume acknowledges only what is on stable storage. What it has acknowledged is
      * there already: its owner at the expected access epoch has seen to that, and holds.
      */

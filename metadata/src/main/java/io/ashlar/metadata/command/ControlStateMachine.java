@@ -57,6 +57,8 @@ public final class ControlStateMachine {
                     VolumeRules.create(step, volume, Optional.of(key));
             case Command.CreateReplicatedVolume(var volume) ->
                     VolumeRules.replicated(step, apply(state, index, volume));
+            case Command.CreateForEveryHost(var volume) ->
+                    HostRules.mapCreatedToEvery(step, apply(state, index, volume));
             case Command.ResealVolumeKey c -> VolumeRules.resealKey(step, c);
             case Command.DeleteVolume c -> VolumeRules.delete(step, c);
             case Command.GrowVolume c -> VolumeRules.grow(step, c);

@@ -276,6 +276,20 @@ final class HostRules {
         return step.applied(state.withVolume(volume.shownAs(lun)), lun);
     }
 
+    /** Gives a new volume the lowest free LUN; if there is none, the volume is not created. */
+    static Result mapCreatedToEvery(Step step, Result created) {
+        if (!(created.outcome() instanceof Outcome.Applied applied)) {
+            return created;
+        }
+        Result mapped =
+                mapToEvery(
+                        new Step(created.state(), step.index()),
+                        new Command.MapToEveryHost(new VolumeId(applied.value()), -1));
+        return mapped.outcome() instanceof Outcome.Rejected rejected
+                ? step.rejected(rejected.reason(), rejected.message())
+                : new Result(mapped.state(), applied);
+    }
+
     static Result unmapFromEvery(Step step, Command.UnmapFromEveryHost command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null) {

@@ -135,6 +135,7 @@ final class CommandCodec {
     private static final int RETURN_NODE_WITH_NVME = 102;
 
     private static final int SET_NQN = 103;
+    private static final int CREATE_FOR_EVERY_HOST = 104;
 
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
@@ -258,6 +259,8 @@ final class CommandCodec {
             }
             case Command.CreateReplicatedVolume(var volume) ->
                     write(out.writeByte(CREATE_REPLICATED_VOLUME), volume);
+            case Command.CreateForEveryHost(var volume) ->
+                    write(out.writeByte(CREATE_FOR_EVERY_HOST), volume);
             case Command.ResealVolumeKey(var volume, var expected, var key) -> {
                 out.writeByte(RESEAL_VOLUME_KEY).writeLong(volume.value());
                 SealedCodec.write(out, expected);
@@ -574,6 +577,17 @@ final class CommandCodec {
                 }
                 yield new Command.CreateReplicatedVolume(read(in));
             }
+            case CREATE_FOR_EVERY_HOST ->
+                    switch (in.isReadable() ? in.getByte(in.readerIndex()) : 0) {
+                        case CREATE_VOLUME,
+                                CREATE_ENCRYPTED_VOLUME,
+                                CREATE_REPLICATED_VOLUME,
+                                CLONE_VOLUME ->
+                                new Command.CreateForEveryHost(read(in));
+                        default ->
+                                throw new WireFormatException(
+                                        "no volume is created for every host");
+                    };
             case RESEAL_VOLUME_KEY ->
                     new Command.ResealVolumeKey(
                             Fields.readVolume(in), SealedCodec.read(in), SealedCodec.read(in));

@@ -63,7 +63,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 80;
+    public static final int KINDS = 81;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -283,6 +283,9 @@ public final class Samples {
             case 76 -> new Command.MapToEveryHost(volume(), random.nextInt(5) - 1);
             case 77 -> new Command.UnmapFromEveryHost(volume());
             case 79 -> new Command.SetNqn("iqn." + name(), "nqn." + name(), random.nextInt(4) != 0);
+            case 80 ->
+                    new Command.CreateForEveryHost(
+                            command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0

@@ -260,13 +260,15 @@ final class SnapshotHandlers {
             throw ApiException.invalid("'name' is missing", "name the new volume");
         }
         Found found = find(volume, name);
-        control.submit(
+        AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
+        Command clone =
                 new Command.CloneVolume(
                         wanted,
                         found.volume().id(),
                         found.snapshot().layer(),
                         volumes.owner(found.state()),
-                        VolumeHandlers.lun(found.state(), request.anyHost(), request.lun())));
+                        lun.fixed());
+        control.submit(lun.assign(clone));
         return volumes.show(wanted);
     }
 }

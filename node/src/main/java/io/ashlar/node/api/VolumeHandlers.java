@@ -14,7 +14,6 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +30,6 @@ final class VolumeHandlers {
     private static final String SYNC = "sync";
     static final String REPLICATED = "replicated";
     private static final int ATTEMPTS = 3;
-    private static final int LUN_MAX = 16_383;
 
     private final ControlAccess control;
     private final ClusterHandlers cluster;
@@ -102,6 +100,7 @@ final class VolumeHandlers {
         }
         ControlState state = control.current();
         Pool pool = pool(state, request.pool() == null ? POOL_DEFAULT : request.pool());
+        AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
         Command.CreateVolume plain =
                 new Command.CreateVolume(
                         name,
@@ -111,13 +110,14 @@ final class VolumeHandlers {
                         logicalBlockBytes,
                         random.nextInt(pool.pgCount()),
                         owner(state),
-                        lun(state, request.anyHost(), request.lun()));
+                        lun.fixed());
         boolean isReplicated = isReplicated(request.durability());
         Command create =
                 Boolean.TRUE.equals(request.encrypted())
                         ? new Command.CreateEncryptedVolume(plain, VolumeKey.create(keys.shared()))
                         : plain;
-        control.submit(isReplicated ? new Command.CreateReplicatedVolume(create) : create);
+        control.submit(
+                lun.assign(isReplicated ? new Command.CreateReplicatedVolume(create) : create));
         return show(name);
     }
 
@@ -210,39 +210,6 @@ final class VolumeHandlers {
 
     private static long volumesOf(ControlState state, NodeId node) {
         return state.volumes().values().stream().filter(v -> v.owner().node().equals(node)).count();
-    }
-
-    /**
-     * The LUN under which every host is to see a volume, or -1.
-     *
-     * @param everyHost whether it is to be seen; by default if there is a LUN
-     * @param wanted the lowest free one by default
-     */
-    static int lun(ControlState state, @Nullable Boolean everyHost, @Nullable Integer wanted) {
-        boolean anyHost = everyHost == null ? wanted != null : everyHost;
-        if (!anyHost) {
-            if (wanted != null) {
-                throw ApiException.invalid(
-                        "'lun' without 'anyHost'",
-                        "set anyHost, or map the volume to hosts one by one");
-            }
-            return -1;
-        }
-        if (wanted != null) {
-            if (wanted < 0 || wanted > LUN_MAX) {
-                throw ApiException.invalid("LUN " + wanted, "give a LUN in 0 to " + LUN_MAX);
-            }
-            return wanted;
-        }
-        Set<Integer> taken = new HashSet<>();
-        state.volumes().values().forEach(v -> taken.add(v.anyHostLun()));
-        state.mappings().values().forEach(m -> taken.addAll(m.keySet()));
-        state.hostGroups().values().forEach(g -> taken.addAll(g.volumes().keySet()));
-        int lowest = 0;
-        while (taken.contains(lowest)) {
-            lowest++;
-        }
-        return lowest;
     }
 
     /** Makes a volume larger; hosts are told (2A/09). With the size that it has it does nothing. */

@@ -64,6 +64,27 @@ class VolumesApiTest extends ApiFixture {
                 409);
     }
 
+    /** Parallel creates and clones must not pick the same LUN. */
+    @Test
+    void aLunTakenMeanwhileIsSkipped() {
+        create("{\"name\": \"a\", \"bytes\": 4096}");
+        create("{\"name\": \"b\", \"bytes\": 4096}");
+        mapBeforeNextCommand("a");
+        assertThat(create("{\"name\": \"c\", \"bytes\": 4096, \"anyHost\": true}").anyHostLun())
+                .isEqualTo(1);
+        send("POST", "/v1/snapshots", "{\"volumes\": [\"c\"], \"name\": \"s\"}");
+        mapBeforeNextCommand("b");
+        String clone = "{\"name\": \"d\", \"anyHost\": true}";
+        assertThat(send("POST", "/v1/volumes/c/snapshots/s/clone", clone).status()).isEqualTo(201);
+        assertThat(get("/v1/volumes/d", VolumeSchemas.Volume.class).anyHostLun()).isEqualTo(3);
+    }
+
+    private void mapBeforeNextCommand(String volume) {
+        metadata.interpose(
+                new Command.MapToEveryHost(
+                        metadata.state().volumeNamed(volume).orElseThrow().id(), -1));
+    }
+
     /** Protects the state from requests that make no sense; each is answered with a remedy. */
     @ParameterizedTest
     @CsvSource(
