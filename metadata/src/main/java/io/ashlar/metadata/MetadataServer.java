@@ -57,8 +57,8 @@ public final class MetadataServer implements AutoCloseable {
      * MetadataClient#readBarrier} says when it has caught up.
      *
      * @throws io.ashlar.metadata.engine.EngineException if it must not start: the directory belongs
-     *     to another cluster or node, is empty where it must not be, or is damaged. The message
-     *     says what to do
+     *     to another cluster or node, is empty where it must not be, or is damaged, or the node is
+     *     already running elsewhere. The message says what to do
      */
     public static MetadataServer start(MetadataConfig config) {
         return new MetadataServer(config);
@@ -165,6 +165,16 @@ public final class MetadataServer implements AutoCloseable {
     /** Asks the leader to hand over; for administration. */
     public CompletableFuture<Void> transferLeadership(NodeId to) {
         return engine.transferLeadership(to);
+    }
+
+    /** Gives up the lead, if this node has it and is not the only voter. Does not block. */
+    public void stepDown() {
+        engine.stepDown();
+    }
+
+    /** Runs {@code pong} after a pass through every thread that a command or barrier needs. */
+    public void ping(Runnable pong) {
+        timer.execute(() -> engine.ping(pong));
     }
 
     /** Writes a snapshot of this node's replica now; completes with its log index. */

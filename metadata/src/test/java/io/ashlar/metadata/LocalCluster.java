@@ -101,11 +101,16 @@ final class LocalCluster implements AutoCloseable {
     }
 
     MetadataConfig config(int node, boolean bootstrap) {
+        return config(node, bootstrap, directory(node), voters.get(node - 1));
+    }
+
+    /** A node in another directory, or one that listens at the address of {@code place}. */
+    MetadataConfig config(int node, boolean bootstrap, Path directory, Voter place) {
         return new MetadataConfig(
                 new NodeId(node),
                 clusterId,
-                directory(node),
-                voters.get(node - 1).raftAddress(),
+                directory,
+                place.raftAddress(),
                 founders,
                 bootstrap,
                 BOOT,

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * One node's part in a replicated log of opaque entries. Safe for use by any thread.
  *
- * <p>Futures complete on threads of the engine, which callers must not block. They fail with {@link
- * EngineException} only.
+ * <p>Only {@link #close} blocks. Futures complete on a thread that holds no lock of the engine:
+ * callbacks may call the engine, but must not block. Futures fail with {@link EngineException}
+ * only.
  */
 public interface ConsensusEngine extends AutoCloseable {
     /**
@@ -46,6 +47,12 @@ public interface ConsensusEngine extends AutoCloseable {
 
     /** Asks the present leader to hand over. */
     CompletableFuture<Void> transferLeadership(NodeId to);
+
+    /** Gives up the lead, if this node has it and is not the only voter. */
+    void stepDown();
+
+    /** Runs {@code pong} once the engine's request threads have finished what is queued now. */
+    void ping(Runnable pong);
 
     /** Tells where nodes say that their engines listen now; those that have moved are found. */
     void onRegistered(Map<NodeId, String> raftAddresses);

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -23,6 +24,7 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.server.RaftConfiguration;
 
 /**
  * Asks other nodes what they know of this one, when its own directory does not say.
@@ -32,7 +34,8 @@ import org.apache.ratis.retry.RetryPolicies;
  * disk; it would vote where it has voted. Others that do not answer, or were themselves started
  * anew since they heard of it, cannot tell; so this catches the mistake and proves nothing.
  *
- * <p>When Ratis has closed itself: whether this node's vote was taken while it was away.
+ * <p>When Ratis has closed itself: whether this node's vote was taken, or the node removed, while
+ * it was away.
  */
 final class FirstStart {
     private static final long ANSWER_MILLIS_MAX = 2000;
@@ -109,6 +112,34 @@ final class FirstStart {
             EngineConfig config, RaftProperties properties, Collection<RaftPeer> others) {
         return ask(config, properties, others).stream()
                 .anyMatch(answer -> answer.countsAsListener(config.node()));
+    }
+
+    /** Whether the leader, if it is a voter in {@code own}, confirms this node's removal. */
+    static boolean isRemoved(
+            EngineConfig config, RaftProperties properties, RaftConfiguration own) {
+        return ask(config, properties, own.getAllPeers()).stream()
+                .anyMatch(answer -> showsRemoval(answer.info(), config.node(), own));
+    }
+
+    /**
+     * Whether a leader has committed entries past {@code own}, which names this node, and has a
+     * configuration without it. The indexes rule out a deposed leader that never knew this node.
+     */
+    static boolean showsRemoval(GroupInfoReply info, NodeId self, RaftConfiguration own) {
+        return own.getLogEntryIndex() >= 0
+                && Peers.members(own).stream().anyMatch(peer -> peer.getId().equals(Peers.id(self)))
+                && info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER
+                && info.getLogInfoProto().getCommitted().getIndex() > own.getLogEntryIndex()
+                && info.getConf().filter(conf -> !isMember(conf, self)).isPresent();
+    }
+
+    private static boolean isMember(RaftConfigurationProto conf, NodeId node) {
+        return Stream.of(
+                        conf.getPeersList(),
+                        conf.getListenersList(),
+                        conf.getOldPeersList(),
+                        conf.getOldListenersList())
+                .anyMatch(peers -> Answer.names(peers, node));
     }
 
     private static List<Answer> ask(

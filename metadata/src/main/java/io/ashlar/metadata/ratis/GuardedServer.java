@@ -87,14 +87,18 @@ final class GuardedServer implements InvocationHandler {
 
     private CompletableFuture<ReadIndexReplyProto> readIndex(ReadIndexRequestProto request)
             throws IOException {
-        return lead.confirm(division(server, request.getServerRequest().getRaftGroupId()))
-                .thenCompose(_ -> {
+        CompletableFuture<Void> confirmed =
+                lead.confirm(division(server, request.getServerRequest().getRaftGroupId()));
+        // Asynchronous: the confirmation completes on the thread that handles a follower's reply.
+        return confirmed.thenComposeAsync(
+                _ -> {
                     try {
                         return server.readIndexAsync(request);
                     } catch (IOException e) {
                         throw new CompletionException(e);
                     }
-                });
+                },
+                Thread::startVirtualThread);
     }
 
     static RaftServer.Division division(RaftServer server, RaftGroupIdProto group)

@@ -213,6 +213,17 @@ final class LeaderClient implements AutoCloseable {
         }
     }
 
+    /** Drops the connection to a peer; the client retries its calls on a new one. */
+    void reconnect(RaftPeerId peer, IOException reason) {
+        RaftClient present;
+        synchronized (this) {
+            present = client;
+        }
+        if (present != null) {
+            present.getClientRpc().handleException(peer, reason, true);
+        }
+    }
+
     private RaftClient clientOf(Collection<RaftPeer> voters) {
         return RaftClient.newBuilder()
                 .setProperties(properties)

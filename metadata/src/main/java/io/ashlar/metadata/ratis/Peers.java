@@ -2,11 +2,13 @@ package io.ashlar.metadata.ratis;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.Voter;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 
 /** Our names of nodes, and Ratis's. */
 final class Peers {
@@ -52,6 +54,13 @@ final class Peers {
                 .setAddress(name(node))
                 .setStartupRole(RaftPeerRole.LISTENER)
                 .build();
+    }
+
+    /** Voters and listeners. */
+    static List<RaftPeer> members(RaftConfiguration conf) {
+        List<RaftPeer> peers = new ArrayList<>(conf.getAllPeers(RaftPeerRole.FOLLOWER));
+        peers.addAll(conf.getAllPeers(RaftPeerRole.LISTENER));
+        return peers;
     }
 
     static List<Voter> fromRatis(Collection<RaftPeer> peers) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -38,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * and sent to the leader otherwise. A read barrier is a linearizable read of this very node: Ratis
  * fetches the read index from the leader, whom a majority confirms ({@link LeadConfirmations}), and
  * waits until it is applied here.
+ *
+ * <p>Requests and their results pass through {@link RatisCalls}, so the state machine and callbacks
+ * may call this engine from any thread.
  *
  * <p>Ratis may close itself and leave the process running; every way in which that was seen leads
  * to {@link Halt}, and a watchdog looks for others. When this node's vote comes or goes, Ratis is
@@ -77,7 +82,13 @@ public final class RatisEngine implements ConsensusEngine {
                     Thread.ofPlatform().daemon().name("metadata-watchdog").factory());
 
     private final AtomicBoolean joining = new AtomicBoolean();
+    private final RatisCalls calls = new RatisCalls();
     private final Whereabouts whereabouts;
+    private final LinkProbes probes;
+
+    /** False for a node that joins: it replays old configurations that may name it. */
+    private final boolean isRestart;
+
     private volatile RatisRun run;
     private int miscastLooks;
 
@@ -95,7 +106,14 @@ public final class RatisEngine implements ConsensusEngine {
         this.machine = machine;
         this.halt = halt;
         this.groupId = RaftGroupId.valueOf(config.clusterId());
-        this.whereabouts = new Whereabouts(config, properties, this::onMoved);
+        this.whereabouts =
+                new Whereabouts(
+                        config,
+                        new PeerQueries(config, properties),
+                        this::reconnect,
+                        this::onPeerInfo);
+        this.probes = new LinkProbes(whereabouts::addressOf, this::reconnect);
+        this.isRestart = use == RaftDirectory.Use.RECOVER;
         boolean mayHaveVoted = use == RaftDirectory.Use.RECOVER && directory.isFirstUseInThisBoot();
         this.run =
                 RatisRun.start(
@@ -104,6 +122,7 @@ public final class RatisEngine implements ConsensusEngine {
                         properties,
                         machine,
                         -1,
+                        whereabouts::addressOf,
                         () -> {
                             if (mayHaveVoted) {
                                 waitOutOlderElections(config);
@@ -121,11 +140,15 @@ public final class RatisEngine implements ConsensusEngine {
 
         @Override
         public void closed(String reason) {
-            try {
-                watchdog.execute(() -> afterClose(reason));
-            } catch (RejectedExecutionException e) {
-                LOG.debug("closed while closing: {}", reason);
-            }
+            onWatchdog(() -> afterClose(reason));
+        }
+    }
+
+    private void onWatchdog(Runnable task) {
+        try {
+            watchdog.execute(task);
+        } catch (RejectedExecutionException _) {
+            // The engine is closed.
         }
     }
 
@@ -154,6 +177,7 @@ public final class RatisEngine implements ConsensusEngine {
             if (use != RaftDirectory.Use.RECOVER) {
                 FirstStart.check(config, properties, use);
             }
+            DuplicateCheck.run(config, new PeerQueries(config, properties), directory.current());
             directory.claim(use);
             RatisEngine engine = new RatisEngine(config, directory, use, properties, machine, halt);
             engine.begin();
@@ -183,6 +207,7 @@ public final class RatisEngine implements ConsensusEngine {
         } finally {
             if (!complete) {
                 watchdog.shutdownNow();
+                calls.close();
                 run.close();
             }
         }
@@ -220,57 +245,65 @@ public final class RatisEngine implements ConsensusEngine {
     @Override
     public CompletableFuture<Void> propose(byte[] entry, Duration timeout) {
         Message message = Message.valueOf(UnsafeByteOperations.unsafeWrap(entry));
-        RatisRun present = run;
-        if (!present.division().getInfo().isLeaderReady()) {
-            return present.leaders().send(message, timeout);
-        }
-        return submit(request(RaftClientRequest.writeRequestType(), message, timeout), timeout);
+        return calls.submit(
+                () -> {
+                    RatisRun present = run;
+                    return present.division().getInfo().isLeaderReady()
+                            ? submit(RaftClientRequest.writeRequestType(), message, timeout)
+                            : present.leaders().send(message, timeout);
+                },
+                timeout);
     }
 
     @Override
     public CompletableFuture<Void> readBarrier(Duration timeout) {
-        return run.confirmLead()
-                .thenCompose(_ ->
-                        submit(
-                                request(
-                                        RaftClientRequest.readRequestType(),
-                                        Message.EMPTY,
-                                        timeout),
-                                timeout));
+        RatisCalls.Call<Void> read =
+                () -> submit(RaftClientRequest.readRequestType(), Message.EMPTY, timeout);
+        return calls.submit(() -> run.confirmLead(), timeout)
+                .thenCompose(_ -> calls.submit(read, timeout));
     }
 
     @Override
     public CompletableFuture<Void> changeVoters(
             List<Voter> expected, List<Voter> voters, Set<NodeId> leaving) {
-        return run.leaders().changeVoters(expected, voters, leaving, ADMIN_TIMEOUT);
+        return calls.submit(
+                () -> run.leaders().changeVoters(expected, voters, leaving, ADMIN_TIMEOUT),
+                ADMIN_TIMEOUT.multipliedBy(2)); // it retries if the listeners change meanwhile
     }
 
     @Override
     public CompletableFuture<Void> transferLeadership(NodeId to) {
-        return run.transferLeadership(Peers.id(to), TRANSFER_TIMEOUT);
+        return calls.submit(
+                () -> run.transferLeadership(Peers.id(to), TRANSFER_TIMEOUT), TRANSFER_TIMEOUT);
+    }
+
+    /** Bypasses {@link #calls}, whose thread may be the one that is stuck. */
+    @Override
+    public void stepDown() {
+        onWatchdog(() -> run.stepDown(TRANSFER_TIMEOUT));
+    }
+
+    @Override
+    public void ping(Runnable pong) {
+        calls.ping(pong);
     }
 
     @Override
     public CompletableFuture<Long> snapshotNow() {
-        CompletableFuture<Long> done = new CompletableFuture<>();
-        RaftServer server = run.server();
         SnapshotManagementRequest request =
                 SnapshotManagementRequest.newCreate(
                         clientId,
-                        server.getId(),
+                        Peers.id(config.node()),
                         groupId,
                         nextCallId.getAndIncrement(),
                         ADMIN_TIMEOUT.toMillis(),
                         0);
-        server.snapshotManagementAsync(request)
-                .whenComplete((reply, error) -> {
-                    if (error == null && reply.isSuccess()) {
-                        done.complete(reply.getLogIndex());
-                    } else {
-                        done.completeExceptionally(failure(reply, error));
-                    }
-                });
-        return done;
+        return calls.submit(
+                () ->
+                        run.server()
+                                .snapshotManagementAsync(request)
+                                .thenApply(reply -> successful(reply).getLogIndex()),
+                ADMIN_TIMEOUT);
     }
 
     @Override
@@ -280,7 +313,7 @@ public final class RatisEngine implements ConsensusEngine {
 
     @Override
     public void onRegistered(Map<NodeId, String> raftAddresses) {
-        whereabouts.onRegistered(raftAddresses);
+        onWatchdog(() -> whereabouts.onRegistered(raftAddresses));
     }
 
     @Override
@@ -294,6 +327,8 @@ public final class RatisEngine implements ConsensusEngine {
             return;
         }
         watchdog.shutdownNow();
+        probes.close();
+        calls.close();
         synchronized (this) {
             run.close();
             closeQuietly(directory);
@@ -321,26 +356,25 @@ public final class RatisEngine implements ConsensusEngine {
                 .build();
     }
 
-    private CompletableFuture<Void> submit(RaftClientRequest request, Duration timeout) {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        try {
-            run.server()
-                    .submitClientRequestAsync(request)
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((reply, error) -> {
-                        if (error == null && reply.isSuccess()) {
-                            done.complete(null);
-                        } else {
-                            done.completeExceptionally(failure(reply, error));
-                        }
-                    });
-        } catch (IOException e) {
-            done.completeExceptionally(failure(null, e));
+    private CompletableFuture<Void> submit(
+            RaftClientRequest.Type type, Message message, Duration timeout) throws IOException {
+        return run.server()
+                .submitClientRequestAsync(request(type, message, timeout))
+                .thenAccept(RatisEngine::successful);
+    }
+
+    static RaftClientReply successful(RaftClientReply reply) {
+        if (!reply.isSuccess()) {
+            throw failure(reply, null);
         }
-        return done;
+        return reply;
     }
 
     static EngineException failure(@Nullable RaftClientReply reply, @Nullable Throwable error) {
+        Throwable thrown = error instanceof CompletionException ? error.getCause() : error;
+        if (thrown instanceof EngineException known) {
+            return known;
+        }
         Throwable cause = error != null ? error : reply == null ? null : reply.getException();
         return new EngineException(cause == null ? "no answer" : rootCause(cause));
     }
@@ -385,24 +419,32 @@ public final class RatisEngine implements ConsensusEngine {
         }
     }
 
-    /**
-     * A connection that was refused for long is tried ever more seldom, up to two minutes apart: so
-     * the next question to a node that has moved goes out on a new one.
-     */
-    private void onMoved(NodeId node) {
-        Thread.ofVirtual()
-                .name("metadata-moved-" + node)
-                .start(() ->
-                        run.server()
-                                .getServerRpc()
-                                .handleException(
-                                        Peers.id(node), new IOException("it has moved"), true));
+    /** Replaces the connections to a peer that has moved or is reachable again. */
+    private void reconnect(NodeId node) {
+        LOG.info("{} reconnects to {}", config.node(), node);
+        run.reconnect(Peers.id(node));
+    }
+
+    /** Nobody sends the log to a removed node, so it has to ask. */
+    private void onPeerInfo(GroupInfoReply info) {
+        if (isRestart
+                && FirstStart.showsRemoval(info, config.node(), run.division().getRaftConf())) {
+            haltAsRemoved();
+        }
+    }
+
+    private void haltAsRemoved() {
+        halt.now(
+                config.node()
+                        + " was removed from the cluster; to add it again, empty its metadata and"
+                        + " data directories first");
     }
 
     /** A schedule ends with its first exception, and Ratis has no role to tell while it starts. */
     private void lookForOthers(RatisRun present) {
         try {
             whereabouts.onConfiguration(present.division().getRaftConf());
+            probes.watch(present.peers(), present.peersInUse());
             if (status().isInTouch()) {
                 whereabouts.onInTouch();
             } else {
@@ -429,6 +471,10 @@ public final class RatisEngine implements ConsensusEngine {
                         ? FirstStart.isListenerTo(
                                 config, properties, present.division().getRaftConf().getAllPeers())
                         : present.isListener();
+        if (!goesOn && FirstStart.isRemoved(config, properties, present.division().getRaftConf())) {
+            haltAsRemoved();
+            return;
+        }
         if (!goesOn) {
             halt.now(
                     reason
@@ -464,6 +510,7 @@ public final class RatisEngine implements ConsensusEngine {
                             properties,
                             machine,
                             former.applied(),
+                            whereabouts::addressOf,
                             () -> {},
                             new Ends());
         } catch (IOException | RuntimeException e) {

@@ -1,25 +1,32 @@
 package io.ashlar.metadata.ratis;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +80,7 @@ final class RatisRun implements AutoCloseable {
      *
      * @param applied log index up to which the state machine has applied in this process, -1 if
      *     nothing
+     * @param addresses the Raft address of a node, for peers that ask
      * @param beforeStart called when the log has been opened, before this node takes part
      * @param ends told nothing once {@link #close} has been called
      */
@@ -82,6 +90,7 @@ final class RatisRun implements AutoCloseable {
             RaftProperties properties,
             ReplicatedStateMachine machine,
             long applied,
+            Function<NodeId, Optional<String>> addresses,
             Runnable beforeStart,
             Ends ends)
             throws IOException {
@@ -91,6 +100,7 @@ final class RatisRun implements AutoCloseable {
                 new RatisStateMachine(
                         machine,
                         applied,
+                        addresses,
                         appenders::onCommitted,
                         unless(isOver, ends::failed),
                         unless(isOver, ends::closed));
@@ -219,32 +229,73 @@ final class RatisRun implements AutoCloseable {
      * Has the leader hand over. If this is the leader, it asks itself without a connection, as it
      * may be one that nobody can reach.
      */
-    CompletableFuture<Void> transferLeadership(RaftPeerId to, Duration timeout) {
-        if (!division.getInfo().isLeaderReady()) {
-            return leaders.transferLeadership(to, timeout);
+    CompletableFuture<Void> transferLeadership(RaftPeerId to, Duration timeout) throws IOException {
+        return division.getInfo().isLeaderReady()
+                ? server.transferLeadershipAsync(transfer(to, timeout))
+                        .thenAccept(RatisEngine::successful)
+                : leaders.transferLeadership(to, timeout);
+    }
+
+    /**
+     * Gives up the lead if another voter can take it. Unlike a transfer, this also works for a
+     * leader that has not applied the first entry of its term.
+     */
+    void stepDown(Duration timeout) {
+        if (division.getInfo().isLeader() && division.getRaftConf().getCurrentPeers().size() > 1) {
+            try {
+                server.transferLeadershipAsync(transfer(null, timeout));
+            } catch (IOException e) {
+                LOG.warn("{} cannot step down: {}", self(), e.toString());
+            }
         }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        try {
-            server.transferLeadershipAsync(
-                            new TransferLeadershipRequest(
-                                    ClientId.randomId(),
-                                    self(),
-                                    groupId(),
-                                    0,
-                                    to,
-                                    timeout.toMillis()))
-                    .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((reply, error) -> {
-                        if (error == null && reply.isSuccess()) {
-                            done.complete(null);
-                        } else {
-                            done.completeExceptionally(RatisEngine.failure(reply, error));
-                        }
-                    });
-        } catch (IOException e) {
-            done.completeExceptionally(RatisEngine.failure(null, e));
+    }
+
+    private TransferLeadershipRequest transfer(@Nullable RaftPeerId to, Duration timeout) {
+        return new TransferLeadershipRequest(
+                ClientId.randomId(), self(), groupId(), 0, to, timeout.toMillis());
+    }
+
+    /** The other voters and listeners. */
+    Set<NodeId> peers() {
+        return others(Peers.members(division.getRaftConf()));
+    }
+
+    /** The peers that this node sends requests to: all as the leader, else those that may lead. */
+    Set<NodeId> peersInUse() {
+        if (division.getInfo().isLeader()) {
+            return peers();
         }
-        return done;
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        boolean isVoter = isVoter();
+        return others(
+                division.getRaftConf().getAllPeers().stream()
+                        .filter(voter -> isVoter || voter.getId().equals(leader))
+                        .toList());
+    }
+
+    private Set<NodeId> others(Collection<RaftPeer> peers) {
+        return peers.stream()
+                .map(RaftPeer::getId)
+                .filter(id -> !id.equals(self()))
+                .map(Peers::node)
+                .collect(Collectors.toSet());
+    }
+
+    /** Fails the calls in flight to a peer; the next ones use new connections. Does not block. */
+    void reconnect(RaftPeerId peer) {
+        IOException reason = new IOException("reconnecting to " + peer);
+        abortive(() -> server.getServerRpc().handleException(peer, reason, true));
+        abortive(() -> leaders.reconnect(peer, reason));
+    }
+
+    /** Ratis lets the calls on a closing channel run for 3 s, unless its thread is interrupted. */
+    private static void abortive(Runnable close) {
+        Thread.ofVirtual()
+                .name("metadata-reconnect")
+                .start(() -> {
+                    Thread.currentThread().interrupt();
+                    close.run();
+                });
     }
 
     /** Turns to another leader if there is one, and stands for election if it is time. */

@@ -1,13 +1,16 @@
 package io.ashlar.metadata.ratis;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.engine.ReplicatedStateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RatisStateMachine extends BaseStateMachine {
     private final ReplicatedStateMachine machine;
+    private final Function<NodeId, Optional<String>> addresses;
     private final Runnable committed;
     private final Consumer<String> failed;
     private final Consumer<String> closed;
@@ -50,6 +54,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /**
      * @param applied up to where a former run in this process has applied: it is not applied again,
      *     so that nobody sees the state go back; -1 if there was none
+     * @param addresses the Raft address of a node, for peers that ask
      * @param committed told whenever something more is committed, before it is applied
      * @param failed told when an entry, a snapshot or the log is at fault
      * @param closed told when Ratis stops this state machine for another reason
@@ -57,21 +62,24 @@ final class RatisStateMachine extends BaseStateMachine {
     RatisStateMachine(
             ReplicatedStateMachine machine,
             long applied,
+            Function<NodeId, Optional<String>> addresses,
             Runnable committed,
             Consumer<String> failed,
             Consumer<String> closed) {
-        this(machine, applied, committed, failed, closed, ReceivedSnapshots.Disk.REAL);
+        this(machine, applied, addresses, committed, failed, closed, ReceivedSnapshots.Disk.REAL);
     }
 
     RatisStateMachine(
             ReplicatedStateMachine machine,
             long applied,
+            Function<NodeId, Optional<String>> addresses,
             Runnable committed,
             Consumer<String> failed,
             Consumer<String> closed,
             ReceivedSnapshots.Disk disk) {
         this.machine = machine;
         this.applied = applied;
+        this.addresses = addresses;
         this.committed = committed;
         this.failed = failed;
         this.closed = closed;
@@ -195,10 +203,10 @@ final class RatisStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /** Answered when the read index is applied, which is all that a barrier asks. */
+    /** A read barrier, which needs no content, or an address query. */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(Message.EMPTY);
+        return CompletableFuture.completedFuture(PeerQueries.answer(request, addresses));
     }
 
     /**

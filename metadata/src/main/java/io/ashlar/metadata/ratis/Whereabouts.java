@@ -3,26 +3,20 @@ package io.ashlar.metadata.ratis;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.Voter;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftGroup;
-import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,13 +39,17 @@ final class Whereabouts {
     private static final int SEARCHES_IN_SILENCE = 5;
 
     private final EngineConfig config;
-    private final RaftProperties properties;
+    private final PeerQueries queries;
     private final Consumer<NodeId> onMoved;
+    private final Consumer<GroupInfoReply> onAnswer;
 
     /** The names that each node's connections have had while this process lives. */
     private final Map<NodeId, Set<String>> names = new ConcurrentHashMap<>();
 
     private final Map<NodeId, String> registered = new ConcurrentHashMap<>();
+
+    /** From the log's newest configuration. */
+    private final Map<NodeId, String> configured = new ConcurrentHashMap<>();
 
     /** Where nodes have named themselves, since they registered last. */
     private final Map<NodeId, String> found = new ConcurrentHashMap<>();
@@ -65,11 +63,23 @@ final class Whereabouts {
 
     /**
      * @param onMoved told of a node that is elsewhere now: connections to where it was are to end
+     * @param onAnswer gets the status of each node that a search finds
      */
-    Whereabouts(EngineConfig config, RaftProperties properties, Consumer<NodeId> onMoved) {
+    Whereabouts(
+            EngineConfig config,
+            PeerQueries queries,
+            Consumer<NodeId> onMoved,
+            Consumer<GroupInfoReply> onAnswer) {
         this.config = config;
-        this.properties = properties;
+        this.queries = queries;
         this.onMoved = onMoved;
+        this.onAnswer = onAnswer;
+    }
+
+    /** The address that connections to a node use now. */
+    Optional<String> addressOf(NodeId node) {
+        return Optional.ofNullable(found.getOrDefault(node, registered.get(node)))
+                .or(() -> Optional.ofNullable(configured.get(node)));
     }
 
     /** What the newest state says. */
@@ -84,20 +94,15 @@ final class Whereabouts {
 
     /** Takes note of who is in the log's configuration. */
     void onConfiguration(RaftConfiguration conf) {
-        peers(conf)
+        Peers.members(conf)
                 .forEach(peer -> {
                     NodeId node = Peers.node(peer.getId());
+                    configured.put(node, Peers.address(peer.getAddress()));
                     if (names.computeIfAbsent(node, _ -> ConcurrentHashMap.newKeySet())
                             .add(peer.getAddress())) {
                         point(node);
                     }
                 });
-    }
-
-    private static List<RaftPeer> peers(RaftConfiguration conf) {
-        List<RaftPeer> peers = new ArrayList<>(conf.getAllPeers(RaftPeerRole.FOLLOWER));
-        peers.addAll(conf.getAllPeers(RaftPeerRole.LISTENER));
-        return peers;
     }
 
     /** Has the node's connections lead where it is. */
@@ -125,7 +130,7 @@ final class Whereabouts {
         if (++looks % LOOKS_PER_SEARCH != 0 || !isSearching.compareAndSet(false, true)) {
             return;
         }
-        Collection<RaftPeer> peers = peers(conf);
+        Collection<RaftPeer> peers = Peers.members(conf);
         Thread.ofVirtual()
                 .name("metadata-search")
                 .start(() -> {
@@ -204,25 +209,8 @@ final class Whereabouts {
 
     /** Whether this very node answers there. */
     private boolean isAt(NodeId node, String address) {
-        RaftPeerId id = Peers.id(node);
-        RaftGroupId group = RaftGroupId.valueOf(config.clusterId());
-        RaftPeer there =
-                RaftPeer.newBuilder().setId(id).setAddress(RaftAddresses.exactly(address)).build();
-        try (RaftClient client =
-                RaftClient.newBuilder()
-                        .setProperties(properties)
-                        .setRaftGroup(RaftGroup.valueOf(group, there))
-                        .setRetryPolicy(RetryPolicies.noRetry())
-                        .build()) {
-            return client.getGroupManagementApi(id)
-                    .info(group)
-                    .getRoleInfoProto()
-                    .getSelf()
-                    .getId()
-                    .equals(id.toByteString());
-        } catch (IOException | RuntimeException e) {
-            LOG.debug("{} is not at {}: {}", node, address, e.toString());
-            return false;
-        }
+        Optional<GroupInfoReply> info = queries.info(new Voter(node, address));
+        info.ifPresent(onAnswer);
+        return info.isPresent();
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -139,7 +140,8 @@ class ReceivedSnapshotsTest {
 
     private RatisStateMachine start(Path at, Machine machine) throws IOException {
         RatisStateMachine started =
-                new RatisStateMachine(machine, -1, () -> {}, failures::add, _ -> {}, disk);
+                new RatisStateMachine(
+                        machine, -1, _ -> Optional.empty(), () -> {}, failures::add, _ -> {}, disk);
         RaftStorageDirectory files =
                 new RaftStorageDirectory() {
                     @Override

@@ -205,6 +205,14 @@ class SubmissionsTest {
         public void follow() {}
 
         @Override
+        public void stepDown() {}
+
+        @Override
+        public void ping(Runnable pong) {
+            pong.run();
+        }
+
+        @Override
         public CompletableFuture<Void> transferLeadership(NodeId to) {
             throw new UnsupportedOperationException();
         }
