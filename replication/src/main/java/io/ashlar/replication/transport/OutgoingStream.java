@@ -28,7 +28,7 @@ final class OutgoingStream {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingStream.class);
 
     private static final long BACK_OFF_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long BACK_OFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long BACK_OFF_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int BACK_OFF_DOUBLINGS_MAX = 5;
 
     private final TransportLane lane;

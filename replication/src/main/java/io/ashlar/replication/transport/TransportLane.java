@@ -42,8 +42,16 @@ final class TransportLane {
     private static final int INBOUND_CONNECTIONS_MAX = 1024;
 
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final int CONNECT_MILLIS_MAX = 2_000;
-    private static final int USER_TIMEOUT_MILLIS = 5_000;
+
+    /** With the longest backoff between attempts, a healed link is tried within 1.5 s. */
+    private static final int CONNECT_MILLIS_MAX = 1_000;
+
+    /**
+     * On a LAN, TCP retransmits after about 0.2, 0.6, 1.4, 3.1 and 6.3 s. Giving up before the last
+     * of these keeps the wait after an outage of any length below 2 s.
+     */
+    private static final int USER_TIMEOUT_MILLIS = 4_500;
+
     private static final int LISTEN_BACKLOG = 256;
     private static final int READ_BYTES_MIN = 512;
     private static final int READ_BYTES_INITIAL = 16 * 1024;
