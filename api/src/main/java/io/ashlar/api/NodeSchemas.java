@@ -87,6 +87,7 @@ public final class NodeSchemas {
      * @param ready whether it serves hosts
      * @param keys absent from versions that know none
      * @param lostLinks that it knows of; absent if there are none
+     * @param stalled its components that make no progress; absent if there are none
      */
     public record Local(
             UUID cluster,
@@ -99,7 +100,8 @@ public final class NodeSchemas {
             List<Device> devices,
             ClusterSchemas.@Nullable NodeScrub scrub,
             @Nullable NodeKeys keys,
-            @Nullable List<LostLink> lostLinks) {}
+            @Nullable List<LostLink> lostLinks,
+            @Nullable List<String> stalled) {}
 
     /** Nothing from one node arrives at another one, though both live. */
     public record LostLink(int from, int to) {}

@@ -40,6 +40,7 @@ final class ClusterHandlers {
 
     NodeSchemas.Local local() {
         ControlState state = control.newest();
+        List<String> stalled = local.stalled();
         return new NodeSchemas.Local(
                 state.clusterId(),
                 local.self().node().value(),
@@ -53,7 +54,8 @@ final class ClusterHandlers {
                 new NodeSchemas.NodeKeys(
                         local.keys().keys().ids().stream().map(KeyId::toString).toList(),
                         local.keys().problem().orElse(null)),
-                LinkViews.view(local.links().lost()));
+                LinkViews.view(local.links().lost()),
+                stalled.isEmpty() ? null : stalled);
     }
 
     private NodeSchemas.Device device(LocalDevice device) {
@@ -81,10 +83,11 @@ final class ClusterHandlers {
         Map<NodeId, NodeSchemas.Local> answers = answers(state);
         ClusterViews views = new ClusterViews(state, answers, local.voters());
         ClusterSchemas.Groups groups = views.groups();
+        boolean hasStall = answers.values().stream().anyMatch(answer -> answer.stalled() != null);
         Health health =
                 !control.isInTouch() || groups.unavailable() > 0 || groups.total() == 0
                         ? Health.UNAVAILABLE
-                        : groups.degraded() > 0 ? Health.DEGRADED : Health.HEALTHY;
+                        : groups.degraded() > 0 || hasStall ? Health.DEGRADED : Health.HEALTHY;
         Integer leader =
                 answers.values().stream()
                         .filter(NodeSchemas.Local::leader)

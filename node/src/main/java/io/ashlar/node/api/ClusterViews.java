@@ -77,7 +77,7 @@ final class ClusterViews {
         return new NodeSchemas.Node(
                 node.id().value(),
                 up,
-                up && (answer == null || answer.inTouch()),
+                up && (answer == null || health.isFit(node)),
                 up && answer != null && answer.leader(),
                 HealthRules.hex(node.incarnation()),
                 node.failureDomain(),
@@ -122,7 +122,15 @@ final class ClusterViews {
     List<String> warnings(long wallMillis) {
         List<String> warnings = new ArrayList<>();
         for (NodeRecord node : state.nodes().values()) {
-            if (answers.containsKey(node.id()) && health.isUp(node) && !health.isFit(node)) {
+            if (!health.stalled(node).isEmpty()) {
+                warnings.add(
+                        "node "
+                                + node.id().value()
+                                + " is stalled ("
+                                + String.join(", ", health.stalled(node))
+                                + ") and gives up its roles; its log has a thread dump; restart it"
+                                + " if this lasts");
+            } else if (answers.containsKey(node.id()) && health.isUp(node) && !health.isFit(node)) {
                 warnings.add(
                         "node "
                                 + node.id().value()

@@ -9,6 +9,7 @@ import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,7 +46,13 @@ final class HealthRules {
     /** Whether it also follows the control plane; who does not sees nothing of what it is given. */
     boolean isFit(NodeRecord node) {
         NodeSchemas.Local answer = answers.get(node.id());
-        return isUp(node) && answer != null && answer.inTouch();
+        return isUp(node) && answer != null && answer.inTouch() && stalled(node).isEmpty();
+    }
+
+    /** The node's components that make no progress. */
+    List<String> stalled(NodeRecord node) {
+        NodeSchemas.Local answer = answers.get(node.id());
+        return answer == null || answer.stalled() == null ? List.of() : answer.stalled();
     }
 
     static String hex(long incarnation) {
@@ -58,6 +65,7 @@ final class HealthRules {
         return node != null
                 && node.incarnation() == member.incarnation()
                 && isUp(node)
+                && stalled(node).isEmpty()
                 && !hasFailed(member);
     }
 
@@ -70,6 +78,17 @@ final class HealthRules {
                                         && device.id().equals(member.device().value()));
     }
 
+    private String trouble(@Nullable Member member) {
+        if (member == null) {
+            return "is down";
+        }
+        if (hasFailed(member)) {
+            return "has lost its device";
+        }
+        NodeRecord node = state.nodes().get(member.node());
+        return node == null || stalled(node).isEmpty() ? "is down" : "is stalled";
+    }
+
     Verdict of(PgConfig group) {
         Pool pool = state.pools().get(group.id().pool());
         int wanted = pool == null ? 1 : pool.replicas();
@@ -78,11 +97,7 @@ final class HealthRules {
         if (primary == null || !isLive(primary)) {
             return new Verdict(
                     Health.UNAVAILABLE,
-                    "primary node "
-                            + group.primary().value()
-                            + (primary != null && hasFailed(primary)
-                                    ? " has lost its device"
-                                    : " is down"));
+                    "primary node " + group.primary().value() + " " + trouble(primary));
         }
         long live = group.members().values().stream().filter(this::isLive).count();
         if (live < inSyncMin) {

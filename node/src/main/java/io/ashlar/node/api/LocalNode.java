@@ -20,6 +20,9 @@ public interface LocalNode {
     /** Whether it serves hosts. */
     boolean isReady();
 
+    /** Names of its components that make no progress; normally empty. */
+    List<String> stalled();
+
     /** The consensus engine's term, as far as it has heard. */
     long term();
 

@@ -223,6 +223,14 @@ public final class NodeAssembly implements AutoCloseable {
                                 .withRoomScarce(
                                         100 - configuration.limits().deviceNearlyFullPercent()));
         startTransport(transport);
+        StallWatchdog stalls =
+                opened(
+                        "stall watchdog",
+                        new StallWatchdog(
+                                stallDetector(server, loops, livenessShard, controlShard),
+                                transport::suspendLiveness,
+                                server::stepDown));
+        stalls.start();
         opened(
                 "peers",
                 metadata.watch(controlShard, state -> transport.peers(state.nodes().keySet()))
@@ -305,6 +313,7 @@ public final class NodeAssembly implements AutoCloseable {
                         groups,
                         server,
                         votes,
+                        stalls,
                         target,
                         devices,
                         registration,
@@ -323,6 +332,19 @@ public final class NodeAssembly implements AutoCloseable {
                 self,
                 configuration.addresses().iscsi(),
                 configuration.addresses().nvme().map(n -> ", NVMe on " + n.queues()).orElse(""));
+    }
+
+    private static StallDetector stallDetector(
+            MetadataServer server, Shards loops, Shard liveness, Shard control) {
+        StallDetector detector = new StallDetector();
+        detector.addStateMachine("metadata state machine", server::status);
+        detector.addExecutor("metadata requests", server::ping);
+        for (int i = 0; i < loops.all().size(); i++) {
+            detector.addExecutor("data loop " + i, loops.get(i)::execute);
+        }
+        detector.addExecutor("liveness loop", liveness::execute);
+        detector.addExecutor("control loop", control::execute);
+        return detector;
     }
 
     private static Set<Integer> compressedPools(ControlState state) {
@@ -512,6 +534,7 @@ public final class NodeAssembly implements AutoCloseable {
             ReplicationNode groups,
             MetadataServer server,
             VoterLoop votes,
+            StallWatchdog stalls,
             String targetName,
             DeviceSet deviceSet,
             Registration registration,
@@ -538,6 +561,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public boolean isReady() {
             return volumes.service().isReady();
+        }
+
+        @Override
+        public List<String> stalled() {
+            return stalls.stalled();
         }
 
         @Override

@@ -1488,6 +1488,7 @@ components:
         scrub: {anyOf: [{$ref: '#/components/schemas/NodeScrub'}, {type: 'null'}]}
         keys: {anyOf: [{$ref: '#/components/schemas/NodeKeys'}, {type: 'null'}]}
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
+        stalled: {type: [array, 'null'], items: {type: string}, description: Its components that make no progress}
     NodeKeys:
       type: object
       required: [ids]

@@ -90,6 +90,24 @@ class AdminApiTest extends ApiFixture {
         assertThat(get("/v1/status", ClusterSchemas.Status.class).lostLinks()).isNull();
     }
 
+    /** A node that answers but is stalled must not pass for healthy. */
+    @Test
+    void statusNamesStalledNodes() {
+        for (int node : List.of(1, 2)) {
+            stalled.put(node, List.of("data loop 0"));
+            ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
+            assertThat(status.health()).isNotEqualTo(ClusterSchemas.Health.HEALTHY);
+            assertThat(status.nodes().get(node - 1).inTouch()).isFalse();
+            assertThat(status.warnings())
+                    .singleElement()
+                    .asString()
+                    .startsWith("node " + node + " is stalled (data loop 0)");
+            stalled.clear();
+        }
+        assertThat(get("/v1/status", ClusterSchemas.Status.class).health())
+                .isEqualTo(ClusterSchemas.Health.HEALTHY);
+    }
+
     /** Protects callers from taking a change of unknown outcome for one that was refused. */
     @Test
     void saysWhenNobodyKnows() {

@@ -61,6 +61,7 @@ import java.util.function.Consumer;
 class ApiFixture {
     final FakeMetadata metadata = Fixtures.founded();
     final Set<Integer> down = new HashSet<>();
+    final Map<Integer, List<String>> stalled = new HashMap<>();
     Links links = Links.WHOLE;
 
     /** Of nodes that have other cluster keys than {@link #KEYS}. */
@@ -151,6 +152,11 @@ class ApiFixture {
         @Override
         public boolean isReady() {
             return true;
+        }
+
+        @Override
+        public List<String> stalled() {
+            return stalled.getOrDefault(1, List.of());
         }
 
         @Override
@@ -330,7 +336,8 @@ class ApiFixture {
                                                 .map(KeyId::toString)
                                                 .toList(),
                                         null),
-                                null));
+                                null,
+                                stalled.get(node.id().value())));
             }
         }
         return answers;

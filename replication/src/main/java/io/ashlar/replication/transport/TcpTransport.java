@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * process sends to itself is handed to them at once, by whoever sends it. Incarnations of one node
  * must rise from process to process.
  *
- * <p>A stream that breaks is set up again after 50 ms to 1 s. A peer that shows no sign of life for
+ * <p>A stream that breaks is set up again after 25 to 500 ms. A peer that shows no sign of life for
  * 5 s, or lets 64 MiB wait, loses its stream.
  */
 public final class TcpTransport implements PeerTransport, AutoCloseable {
@@ -45,6 +45,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     private final Map<Lane, List<MessageFamily>> registered = new EnumMap<>(Lane.class);
     private final int[] bodyBytesHint = new int[HINTS]; // racy on purpose: only ever a guess
     private Set<NodeId> peers = Set.of();
+    private boolean isLivenessSuspended;
     private boolean closed;
     private Map<Lane, InetSocketAddress> addresses = Map.of();
     private volatile @Nullable Started started;
@@ -227,10 +228,20 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         tellLanes();
     }
 
+    /**
+     * Closes or reopens this process's outgoing liveness streams. While they are closed it sends no
+     * beacons, answers or tickets, so its peers take over its roles. Any thread.
+     */
+    public synchronized void suspendLiveness(boolean isSuspended) {
+        isLivenessSuspended = isSuspended;
+        tellLanes();
+    }
+
     private synchronized void tellLanes() {
         Started parts = started;
         if (parts != null && !addresses.isEmpty() && !closed) {
-            parts.all().forEach(lane -> lane.peers(peers));
+            parts.data.forEach(lane -> lane.peers(peers));
+            parts.liveness.peers(isLivenessSuspended ? Set.of() : peers);
         }
     }
 

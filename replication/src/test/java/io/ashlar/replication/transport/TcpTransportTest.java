@@ -67,6 +67,27 @@ class TcpTransportTest {
         }
     }
 
+    /** A stalled node falls silent on the liveness lane only, and can come back. */
+    @Test
+    void suspendedLivenessSendsNothingUntilResumed() {
+        try (TestCluster cluster = new TestCluster()) {
+            var one = cluster.start(1, 1);
+            var two = cluster.start(2, 1);
+            one.transport.peers(List.of(node(2)));
+            await(() -> one.data.isConnected(two.id()) && one.liveness.isConnected(two.id()));
+
+            one.transport.suspendLiveness(true);
+            one.transport.peers(List.of(node(2)));
+            await(() -> !one.liveness.isConnected(two.id()));
+            assertThat(one.transport.send(Lane.LIVENESS, node(2), new Note(1))).isFalse();
+            assertThat(one.send(node(2), 1)).isTrue();
+
+            one.transport.suspendLiveness(false);
+            await(() -> one.transport.send(Lane.LIVENESS, node(2), new Note(2)));
+            await(() -> two.liveness.numbers().equals(List.of(2L)));
+        }
+    }
+
     /** No loop carries all peers, and families count on one thread for each. */
     @Test
     void eachPeerHasALoopAsItsHome() {
