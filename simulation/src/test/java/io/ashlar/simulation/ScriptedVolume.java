@@ -3,6 +3,7 @@ package io.ashlar.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.Blocks;
+import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -13,11 +14,13 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A volume that no workload uses: a test writes and reads the first block of its chunks. */
@@ -72,14 +75,40 @@ final class ScriptedVolume {
                         groupOf(chunk), volume.accessEpoch(), chunk(chunk), 0, Sizes.BLOCK_BYTES));
     }
 
+    /** Lists the allocated ones among {@code count} chunks of a group, from {@code first} on. */
+    ChunkPage list(NodeId by, long first, int count) {
+        PgReply reply =
+                submit(
+                        by,
+                        new PgRequest.ListChanges(
+                                groupOf(first), chunk(first), count, Optional.empty()));
+        return ChunkPage.decode(((PgReply.Done) reply).data());
+    }
+
+    PgReply trim(NodeId by, long chunk) {
+        return submit(by, trimOf(chunk));
+    }
+
+    PgRequest trimOf(long chunk) {
+        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        return new PgRequest.Trim(
+                groupOf(chunk), volume.accessEpoch(), new BlockRange(chunk(chunk), 0, blocks));
+    }
+
     void delete() {
         cluster.submit(new Command.DeleteVolume(volume.id(), volume.accessEpoch()));
     }
 
-    private PgReply submit(NodeId by, PgRequest request) {
+    /** Sends a request; the result is set when its reply arrives. */
+    AtomicReference<PgReply> start(NodeId by, PgRequest request) {
         SimNode.Life life = Objects.requireNonNull(cluster.simNode(by).life());
         AtomicReference<PgReply> reply = new AtomicReference<>();
         life.program().groups().submit(request, life.process().shard("script"), reply::set);
+        return reply;
+    }
+
+    private PgReply submit(NodeId by, PgRequest request) {
+        AtomicReference<PgReply> reply = start(by, request);
         assertThat(cluster.world().runUntil(() -> reply.get() != null, TIMEOUT_NANOS)).isTrue();
         return reply.get();
     }

@@ -112,6 +112,13 @@ public final class SeenBlocks {
                         });
     }
 
+    /** Tells whether the range's own layer may have any of these blocks. */
+    public void mayStore(BlockRange range, Consumer<Boolean> done) {
+        ChunkId chunk = range.chunk();
+        LayerSpan own = new LayerSpan(chunk.volume(), chunk.layer(), chunk.layer());
+        mayShow(new ArrayDeque<>(List.of(own)), range, done);
+    }
+
     /** Tells whether anything may show through where the newest layer has none of these blocks. */
     public void mayShow(BlockRange range, Consumer<Boolean> done) {
         mayShow(new ArrayDeque<>(beneath(range.chunk())), range, done);

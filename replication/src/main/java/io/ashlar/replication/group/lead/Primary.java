@@ -481,9 +481,23 @@ public final class Primary implements Lead {
             Blocks blocks,
             List<CompareMark> holding,
             Consumer<PgReply> reply) {
+        append(kind, range, blocks, holding, mayCache(range.chunk().volume()), reply);
+    }
+
+    private boolean mayCache(VolumeId volume) {
         boolean isAlone = config.members().size() == 1 && environment.rules().has(Rule.LONE_FORCES);
-        boolean cached = !isAlone && !group.mayBeAlone() && group.mayCache(range.chunk().volume());
-        append(kind, range, blocks, holding, cached, reply);
+        return !isAlone && !group.mayBeAlone() && group.mayCache(volume);
+    }
+
+    /**
+     * Whether a trim of a range that was just found empty needs no entry: the finding is as valid
+     * as a read, as durable as the entry would be, and there is no compare mark to remove.
+     */
+    boolean mayOmitTrim(BlockRange range) {
+        return hasLease()
+                && !isUncommitted(range)
+                && (cachedThrough <= forcedThrough || mayCache(range.chunk().volume()))
+                && marks.of(range).isEmpty();
     }
 
     /**

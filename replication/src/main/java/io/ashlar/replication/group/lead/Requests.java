@@ -507,9 +507,31 @@ public final class Requests {
     }
 
     /**
+     * Trims a range that is held. Where nothing is stored or visible, the trim changes nothing and
+     * is answered like a read, without a log entry (docs/protocol.md, "Discards").
+     *
      * @param isShown whether something lies below that has to be hidden, since a snapshot needs it
      */
     private void trim(OwnerRequest request, BlockRange range, boolean isShown) {
+        if (isShown || primary.isUncommitted(range)) {
+            appendTrim(request, range, isShown);
+            return;
+        }
+        seen.mayStore(
+                range,
+                isStored -> {
+                    if (isStored || !primary.mayOmitTrim(range)) {
+                        appendTrim(request, range, false);
+                        return;
+                    }
+                    if (!isDropped(request) && takesWrites(request, true)) {
+                        finish(request, PgReply.DONE);
+                    }
+                    gate.release(range);
+                });
+    }
+
+    private void appendTrim(OwnerRequest request, BlockRange range, boolean isShown) {
         if (!isDropped(request)) {
             boolean hides = isShown && environment.rules().has(Rule.TRIM_HIDES);
             primary.write(
