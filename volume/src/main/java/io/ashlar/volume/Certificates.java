@@ -6,14 +6,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The newest fence certificates of this process, in memory. Each is also a line of the log, which
- * outlives a restart; of changes of ingress at most {@value #LOGGED_MAX} a second. Changes of owner
- * and of ingress are kept apart, so that a host whose paths flap does not push the former out. Safe
- * for use by any thread.
+ * The newest fence certificates of this process, in memory. Each change of owner is also logged.
+ * Path switches are logged at debug level, and summarized in at most one line a minute. The two
+ * kinds are kept apart, so that a host whose paths flap does not evict changes of owner. Safe for
+ * use by any thread.
  */
 public final class Certificates {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -23,16 +24,13 @@ public final class Certificates {
 
     private static final int MAX = 1024;
 
-    /** So many changes of ingress are logged in such a time; hosts can make many. */
-    private static final int LOGGED_MAX = 10;
-
-    private static final long LOG_WINDOW_NANOS = 1_000_000_000;
+    private static final long SUMMARY_NANOS = 60_000_000_000L;
 
     private final Deque<FenceCertificate> changes = new ArrayDeque<>();
     private final Deque<FenceCertificate> switches = new ArrayDeque<>();
 
-    private long logWindowNanos;
-    private int logged;
+    private OptionalLong summarizedNanos = OptionalLong.empty();
+    private int switchesSinceSummary;
 
     /** Keeps one, and the log does. */
     public synchronized void add(FenceCertificate certificate) {
@@ -57,14 +55,8 @@ public final class Certificates {
             }
             case FenceCertificate.IngressSwitch change -> {
                 keep(switches, change);
-                if (change.nanos() - logWindowNanos > LOG_WINDOW_NANOS) {
-                    logWindowNanos = change.nanos();
-                    logged = 0;
-                }
-                if (++logged > LOGGED_MAX) {
-                    return;
-                }
-                LOG.info(
+                summarize(change);
+                LOG.debug(
                         "fence certificate: {} at {}: host {} switched from {} to {}, mark {},"
                                 + " {} drained in {} ms",
                         change.volume(),
@@ -77,6 +69,23 @@ public final class Certificates {
                         millis(change.waitedNanos()));
             }
         }
+    }
+
+    private void summarize(FenceCertificate.IngressSwitch change) {
+        switchesSinceSummary++;
+        if (summarizedNanos.isPresent()
+                && change.nanos() - summarizedNanos.getAsLong() < SUMMARY_NANOS) {
+            return;
+        }
+        LOG.info(
+                "path switches since the last report: {}; latest: host {} from {} to {} on {}",
+                switchesSinceSummary,
+                change.host(),
+                change.former(),
+                change.ingress(),
+                change.volume());
+        summarizedNanos = OptionalLong.of(change.nanos());
+        switchesSinceSummary = 0;
     }
 
     private static double millis(long nanos) {

@@ -63,6 +63,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -239,6 +240,9 @@ public final class NodeAssembly implements AutoCloseable {
                 "compression",
                 metadata.watch(controlShard, state -> devices.compress(compressedPools(state)))
                         ::run);
+        PlacementLog placementLog =
+                new PlacementLog(controlShard, InstantSource.system(), LOG::info);
+        opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
         groups.start();
         opened("groups", groups::stop);
         volumes.start();

@@ -279,7 +279,7 @@ public final class PlacementGroup {
             return;
         }
         closePrimary();
-        LOG.info("{}: leads at epoch {} with {}", id, next.epoch(), next.members().keySet());
+        LOG.debug("{}: leads at epoch {} with {}", id, next.epoch(), next.members().keySet());
         primary = new Primary(context, environment, shard, replica, scrubRecord, next);
         primary.start(formerSinceNanos);
     }

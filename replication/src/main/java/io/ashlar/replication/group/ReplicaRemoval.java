@@ -101,7 +101,7 @@ final class ReplicaRemoval {
     }
 
     private void drop() {
-        LOG.info("{}: does not need this node any more, which drops what it has of it", pg);
+        LOG.debug("{}: healthy without this node; deleting the local replica", pg);
         mayHold = false;
         environment.counters().dropped.increment();
         follower.stop();

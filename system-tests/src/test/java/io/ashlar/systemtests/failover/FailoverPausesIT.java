@@ -118,7 +118,10 @@ final class FailoverPausesIT {
                     return load.operations() > before + 600;
                 });
         LoadReport report = load.stop(STOP_TIMEOUT);
-        FailoverTimeline timeline = FailoverTimeline.of(cluster, owner, killed, Instant.now());
+        Instant end = Instant.now();
+        cluster.startNode(owner);
+        cluster.awaitHealthy();
+        FailoverTimeline timeline = FailoverTimeline.of(cluster, owner, killed, end);
         System.out.printf(
                 "node %d%s killed: longest wait %d ms, all stood still for %d ms; after ms: %s%n",
                 owner,
@@ -126,8 +129,6 @@ final class FailoverPausesIT {
                 report.longestWait().toMillis(),
                 report.longestPause().toMillis(),
                 timeline);
-        cluster.startNode(owner);
-        cluster.awaitHealthy();
         return report.longestWait().toMillis();
     }
 

@@ -10,6 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,10 +22,10 @@ final class FailoverTimeline {
     enum Part {
         /** Raft has another leader, if the killed node led. */
         ELECTED("changes role from CANDIDATE to LEADER", false),
-        /** The first backup's grace is over: it asks to lead. */
-        GRACE("asks to lead", false),
-        /** The last group whose primary was killed is led by another. */
-        LED(": leads at epoch", true),
+        /** The first group whose primary was killed has a new one. */
+        FIRST_PRIMARY("changed between (?<time>\\S+) and \\S+: primary moved", false),
+        /** The last such group has a new primary. */
+        LAST_PRIMARY("changed between \\S+ and (?<time>\\S+): primary moved", true),
         /** The leader has found the owner silent and proposes another. */
         OWNER_MISSED("ownership of ", false),
         /** The new owner has installed its access epoch everywhere, and serves. */
@@ -71,12 +72,16 @@ final class FailoverTimeline {
         } catch (DateTimeParseException e) {
             return; // a line of a stack trace
         }
-        if (time.isBefore(kill) || time.isAfter(end)) {
-            return;
-        }
-        long after = time.toEpochMilli() - kill.toEpochMilli();
         for (Part part : Part.values()) {
-            if (part.pattern.matcher(line).find()) {
+            Matcher matcher = part.pattern.matcher(line);
+            if (!matcher.find()) {
+                continue;
+            }
+            // A summary line is written after the changes that it counts, and names their times.
+            boolean isSummary = part.pattern.namedGroups().containsKey("time");
+            Instant when = isSummary ? Instant.parse(matcher.group("time")) : time;
+            if (!when.isBefore(kill) && !when.isAfter(end)) {
+                long after = when.toEpochMilli() - kill.toEpochMilli();
                 millis.merge(part, after, part.isLast ? Math::max : Math::min);
             }
         }

@@ -122,7 +122,7 @@ public final class Proposals {
     public void propose(Change change, long epoch, @Nullable ProcessId against, boolean force) {
         Proposal proposal = new Proposal(change, epoch, against);
         open.add(proposal);
-        LOG.info("{}: at epoch {} asks to {}", pg, epoch, describe(change));
+        LOG.debug("{}: at epoch {} asks to {}", pg, epoch, describe(change));
         if (force && mayLeaveAlone(change)) {
             proposal.inFlight = true;
             replica.force(stored -> {
@@ -164,7 +164,7 @@ public final class Proposals {
                             switch (outcome) {
                                 case Outcome.Applied _ -> {}
                                 case Outcome.Rejected(long index, var reason, String message) -> {
-                                    LOG.info(
+                                    LOG.debug(
                                             "{}: to {} was rejected ({}): {}",
                                             pg,
                                             describe(proposal.change),

@@ -157,8 +157,8 @@ public final class Teaching {
         for (Learner learner : List.copyOf(learners.values())) {
             if (which.test(learner)) {
                 learners.remove(learner.process.node());
-                LOG.info(
-                        "{}: teaches {} no more, after {} bytes of copies: {}",
+                LOG.debug(
+                        "{}: catch-up of {} aborted after copying {} bytes: {}",
                         pg,
                         learner.process,
                         learner.copiedBytes,
@@ -418,12 +418,12 @@ public final class Teaching {
         if (learner != null && learner.doneSent) {
             learner.progressNanos = environment.clock().nanos();
             learner.level = true;
-            LOG.info(
-                    "{}: {} is level, {} bytes copied{}",
+            LOG.debug(
+                    "{}: {} has caught up, {} bytes copied{}",
                     pg,
                     from,
                     learner.copiedBytes,
-                    learner.full ? " after a comparison of all" : "");
+                    learner.full ? " after a full comparison" : "");
         }
     }
 
