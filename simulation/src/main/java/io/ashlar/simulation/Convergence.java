@@ -10,10 +10,10 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.simulation.check.Violation;
-import io.ashlar.simulation.workload.Grafter;
-import io.ashlar.simulation.workload.Photographer;
+import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.SimulatedHost;
 import io.ashlar.simulation.workload.SimulatedOwner;
+import io.ashlar.simulation.workload.SnapshotWorkload;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.HashSet;
@@ -216,8 +216,9 @@ final class Convergence {
 
     /** Without snapshots there is one copy of each block, which is what the volume shows. */
     void reclaimEverything(long budgetNanos) {
-        cluster.grafter().ifPresent(Grafter::deleteAll);
-        cluster.photographer().ifPresentOrElse(Photographer::deleteAll, cluster::freezeForAMoment);
+        cluster.grafter().ifPresent(CloneWorkload::deleteAll);
+        cluster.photographer()
+                .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);
         if (!cluster.world().runUntil(() -> unreclaimed().isEmpty(), budgetNanos)) {
             throw new Violation(
                     "space", "what nobody shows any more stays: " + unreclaimed() + describe());

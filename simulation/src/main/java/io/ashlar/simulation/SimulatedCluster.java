@@ -17,19 +17,19 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.workload.Custody;
 import io.ashlar.simulation.workload.FaultInjector;
 import io.ashlar.simulation.workload.FaultTarget;
-import io.ashlar.simulation.workload.Grafter;
 import io.ashlar.simulation.workload.Keeper;
 import io.ashlar.simulation.workload.Ledger;
-import io.ashlar.simulation.workload.Photographer;
 import io.ashlar.simulation.workload.PoolChanger;
 import io.ashlar.simulation.workload.Region;
 import io.ashlar.simulation.workload.Rival;
 import io.ashlar.simulation.workload.Rivalry;
 import io.ashlar.simulation.workload.SimulatedHost;
 import io.ashlar.simulation.workload.SimulatedOwner;
+import io.ashlar.simulation.workload.SnapshotWorkload;
 import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
@@ -46,7 +46,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A whole cluster in one thread: hosts, disks, wires, the control log, its users and its enemy. */
 public final class SimulatedCluster
-        implements FaultTarget, SimulatedHost.Targets, Photographer.Studio, Grafter.Ground {
+        implements FaultTarget,
+                SimulatedHost.Targets,
+                SnapshotWorkload.Studio,
+                CloneWorkload.Ground {
     private static final long GROWTH_NANOS = 150 * SimWorld.MILLI;
     private static final long LIMITS_NANOS = 3 * SimWorld.SECOND;
     private static final int FIRST_HOST_ID = 1_001;
@@ -71,8 +74,8 @@ public final class SimulatedCluster
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final List<Rival> rivals = new ArrayList<>();
     private final List<Keeper> keepers = new ArrayList<>();
-    private @Nullable Photographer photographer;
-    private @Nullable Grafter grafter;
+    private @Nullable SnapshotWorkload photographer;
+    private @Nullable CloneWorkload grafter;
     private @Nullable PoolChanger poolChanger;
     private final Replanner replanner;
     private final TreeMap<PgId, PgConfig> formerConfigs = new TreeMap<>();
@@ -133,7 +136,7 @@ public final class SimulatedCluster
             world.after(GROWTH_NANOS, this::grow);
         }
         if (options.load().grafts()) {
-            grafter = new Grafter(world, this, Founding.POOL, Founding.CHUNK_BYTES);
+            grafter = new CloneWorkload(world, this, Founding.POOL, Founding.CHUNK_BYTES);
             grafter.start();
         }
         if (options.load().changesPools()) {
@@ -150,7 +153,8 @@ public final class SimulatedCluster
 
     private void startPhotographer() {
         if (options.load().snapshots()) {
-            Photographer operator = new Photographer(world, ledger.history(), regions, this);
+            SnapshotWorkload operator =
+                    new SnapshotWorkload(world, ledger.history(), regions, this);
             log.observe(operator::onState);
             operator.start();
             photographer = operator;
@@ -203,7 +207,7 @@ public final class SimulatedCluster
     }
 
     @Override
-    public Photographer.@Nullable Camera camera() {
+    public SnapshotWorkload.@Nullable Camera camera() {
         List<NodeId> up = nodes().stream().filter(this::isUp).toList();
         SimNode.Life life = up.isEmpty() ? null : simNode(world.random().pick(up)).life();
         return life == null
@@ -211,7 +215,7 @@ public final class SimulatedCluster
                 : life.program()
                         .snapshots()
                         .map(snapshots ->
-                                new Photographer.Camera(
+                                new SnapshotWorkload.Camera(
                                         snapshots,
                                         life.program().groups(),
                                         life.process().shard("photographer")))
@@ -219,12 +223,12 @@ public final class SimulatedCluster
     }
 
     @Override
-    public Grafter.@Nullable Tools tools() {
+    public CloneWorkload.@Nullable Tools tools() {
         List<NodeId> up = nodes().stream().filter(this::isUp).toList();
         SimNode.Life life = up.isEmpty() ? null : simNode(world.random().pick(up)).life();
         return life == null
                 ? null
-                : new Grafter.Tools(
+                : new CloneWorkload.Tools(
                         life.process(), life.program().groups(), life.process().shard("grafter"));
     }
 
@@ -310,7 +314,7 @@ public final class SimulatedCluster
     /** An operator has the first volume promise more than before. */
     private void harden() {
         VolumeId volume = volumes.getFirst();
-        Photographer.Camera camera = camera();
+        SnapshotWorkload.Camera camera = camera();
         VolumeRecord record = log.newest().volumes().get(volume);
         if (camera == null
                 || record == null
@@ -406,11 +410,11 @@ public final class SimulatedCluster
         return hosts;
     }
 
-    Optional<Photographer> photographer() {
+    Optional<SnapshotWorkload> photographer() {
         return Optional.ofNullable(photographer);
     }
 
-    Optional<Grafter> grafter() {
+    Optional<CloneWorkload> grafter() {
         return Optional.ofNullable(grafter);
     }
 

@@ -18,7 +18,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
-import io.ashlar.simulation.workload.Grafter;
+import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.List;
@@ -67,7 +67,7 @@ final class FrozenFlatteningTest {
         /** What a block shows that was written between two snapshots, in the first of these. */
         byte shownBySnapshot() {
             world.runFor(SimWorld.SECOND);
-            Grafter.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
+            CloneWorkload.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
             var owner = tools.process().id();
             VolumeId source =
                     made(
@@ -164,7 +164,7 @@ final class FrozenFlatteningTest {
         }
 
         private AtomicReference<PgReply> submit(PgRequest request) {
-            Grafter.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
+            CloneWorkload.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
             AtomicReference<PgReply> reply = new AtomicReference<>();
             tools.groups().submit(request, tools.shard(), reply::set);
             return reply;

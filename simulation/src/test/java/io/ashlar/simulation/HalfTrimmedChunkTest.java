@@ -15,7 +15,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
-import io.ashlar.simulation.workload.Grafter;
+import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +62,7 @@ final class HalfTrimmedChunkTest {
                         false);
         SimWorld world = cluster.world();
         world.runFor(SimWorld.SECOND);
-        Grafter.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
+        CloneWorkload.Tools tools = java.util.Objects.requireNonNull(cluster.tools());
         Outcome made =
                 cluster.submit(
                         new Command.CreateVolume(

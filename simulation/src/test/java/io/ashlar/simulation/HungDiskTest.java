@@ -11,7 +11,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules;
-import io.ashlar.simulation.workload.Grafter;
+import io.ashlar.simulation.workload.CloneWorkload;
 import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
@@ -54,7 +54,7 @@ final class HungDiskTest {
                         .findFirst()
                         .orElseThrow();
         cluster.simNode(sick).disks().forEach(disk -> disk.hang(HANGS));
-        Grafter.Tools tools = Objects.requireNonNull(cluster.tools());
+        CloneWorkload.Tools tools = Objects.requireNonNull(cluster.tools());
         AtomicReference<PgReply> reply = new AtomicReference<>();
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the {@link Steward} wants, on the node whose engine leads: looks, submits, and looks
- * again when all that it submitted is decided. Runs on every node. Owned by one shard.
+ * Does what the {@link PlacementController} wants, on the node whose engine leads: looks, submits,
+ * and looks again when all that it submitted is decided. Runs on every node. Owned by one shard.
  */
 public final class ControlLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
@@ -47,7 +47,7 @@ public final class ControlLoop {
     private final NodeId self;
     private final LongSupplier wallMillis;
     private final Duration tick;
-    private final Steward steward;
+    private final PlacementController steward;
     private boolean wasLeader;
     private boolean ended;
     private int undecided;
@@ -80,7 +80,7 @@ public final class ControlLoop {
         this.links = links;
         this.mover = mover;
         this.tick = tick;
-        this.steward = new Steward(rules);
+        this.steward = new PlacementController(rules);
     }
 
     /** A mover that takes ownership without asking the former owner, as after its failure. */
@@ -117,7 +117,8 @@ public final class ControlLoop {
     private void look() {
         ControlState state = metadata.state();
         JobStamp stamp = new JobStamp(self, wallMillis.getAsLong(), false);
-        Steward.Plan plan = steward.step(state, this::isFit, links.get(), clock.nanos(), stamp);
+        PlacementController.Plan plan =
+                steward.step(state, this::isFit, links.get(), clock.nanos(), stamp);
         for (Command job : plan.jobs()) {
             undecided++;
             if (job instanceof Command.PurgeVolume purge) {

@@ -55,7 +55,7 @@ final class HealingSchedule {
 
     private final Random random;
     private final Fixture cluster = new Fixture();
-    private final List<Steward> stewards;
+    private final List<PlacementController> stewards;
     private final TreeMap<NodeId, Long> silentSince = new TreeMap<>();
     private final TreeSet<Long> layoutsNotWanted = new TreeSet<>();
     private final TreeSet<NodeId> rebuildsNotWanted = new TreeSet<>();
@@ -65,7 +65,7 @@ final class HealingSchedule {
 
     HealingSchedule(long seed, HealingRules rules) {
         this.random = new Random(seed);
-        this.stewards = List.of(new Steward(rules), new Steward(rules));
+        this.stewards = List.of(new PlacementController(rules), new PlacementController(rules));
         found();
     }
 
@@ -240,7 +240,7 @@ final class HealingSchedule {
 
     private void look() {
         ControlState state = cluster.state();
-        Steward.Plan plan =
+        PlacementController.Plan plan =
                 stewards.get(leader).step(state, p -> hears(p.node()), Links.WHOLE, nowNanos, LOOP);
         plan.jobs().forEach(command -> judge(state, command));
         plan.retargets().forEach(retarget -> judge(state, retarget));

@@ -330,7 +330,8 @@ public final class NodeAssembly implements AutoCloseable {
                 descriptors.apiConnections());
         opened(
                 "farewell",
-                new Farewell(self, metadata, server, groups, volumes.moves(), clock::nanos)::say);
+                new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
+                        ::say);
         LOG.info(
                 "{} is up: iSCSI on {}{}",
                 self,

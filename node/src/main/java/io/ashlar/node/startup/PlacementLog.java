@@ -113,15 +113,11 @@ final class PlacementLog {
     }
 
     private static void drain(String change, Map<NodeId, Integer> counts, StringJoiner parts) {
-        counts.forEach(
-                (node, groups) ->
-                        parts.add(
-                                "%s %s in %d %s"
-                                        .formatted(
-                                                change,
-                                                node,
-                                                groups,
-                                                groups == 1 ? "group" : "groups")));
+        counts.forEach((node, groups) ->
+                parts.add(
+                        "%s %s in %d %s"
+                                .formatted(
+                                        change, node, groups, groups == 1 ? "group" : "groups")));
         counts.clear();
     }
 }

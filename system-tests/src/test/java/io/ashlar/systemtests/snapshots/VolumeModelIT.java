@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 /**
  * Volumes, clones of them and of their clones are written, discarded, grown, rolled back and
  * deleted in any order, beside plain arrays that say what they must show. The simulation does the
- * same under faults ({@code Grafter}); here the stores, the API and the sessions are real.
+ * same under faults ({@code CloneWorkload}); here the stores, the API and the sessions are real.
  */
 @Order(36)
 @ExtendWith(WithCluster.class)

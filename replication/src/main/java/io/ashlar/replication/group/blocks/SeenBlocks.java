@@ -24,9 +24,9 @@ public final class SeenBlocks {
     private final Lead primary;
     private final GroupContext group;
     private final Replica replica;
-    private final Mending mending;
+    private final BlockRepair mending;
 
-    public SeenBlocks(Lead primary, GroupContext group, Replica replica, Mending mending) {
+    public SeenBlocks(Lead primary, GroupContext group, Replica replica, BlockRepair mending) {
         this.primary = primary;
         this.group = group;
         this.replica = replica;

@@ -13,7 +13,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
-import io.ashlar.replication.group.lead.Loans;
+import io.ashlar.replication.group.lead.ReadLeases;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.PartBlocks;
 import io.ashlar.replication.group.replica.Replica;
@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads that a backup answers from its own store, while it has borrowed the right to do so from the
- * primary that it follows (see {@link Loans}). It holds every acknowledged write then, so blocks
- * without an undecided entry are as the last acknowledged write has left them, and no later one can
- * have been acknowledged. Whatever it is not sure of is for the primary: blocks that are being
- * written, damaged, or shown by an older layer. Owned by the group's shard.
+ * primary that it follows (see {@link ReadLeases}). It holds every acknowledged write then, so
+ * blocks without an undecided entry are as the last acknowledged write has left them, and no later
+ * one can have been acknowledged. Whatever it is not sure of is for the primary: blocks that are
+ * being written, damaged, or shown by an older layer. Owned by the group's shard.
  */
 public final class NearReads {
     /** A loan is renewed when this part of it is over. */

@@ -36,7 +36,7 @@ final class Members {
         /** Since when its lease was never found to be stale. */
         long freshNanos;
 
-        final Standstill standstill = new Standstill();
+        final HungDeviceDetector standstill = new HungDeviceDetector();
 
         /** Since when it is a member; it is not called silent before it had the time to answer. */
         final long sinceNanos;

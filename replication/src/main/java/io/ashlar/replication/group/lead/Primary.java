@@ -19,13 +19,13 @@ import io.ashlar.replication.GroupStatus;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.Lead;
-import io.ashlar.replication.group.blocks.Mending;
 import io.ashlar.replication.group.blocks.RangeGate;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
-import io.ashlar.replication.group.teach.Teaching;
+import io.ashlar.replication.group.teach.CatchUp;
 import io.ashlar.replication.group.upkeep.ArrivingVolume;
 import io.ashlar.replication.group.upkeep.Flattening;
 import io.ashlar.replication.group.upkeep.Reclaim;
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * This process leads a group, for one lead: it makes the members equal (reconcile), then numbers
  * entries, sends them to every member in parallel and commits them in order when all hold them. It
  * lives until the lead ends; callbacks that come later find it closed. Reconcile's entries are in
- * {@link Reconciliation}, requests in {@link Requests}, learners in {@link Teaching}, what nobody
+ * {@link Reconciliation}, requests in {@link Requests}, learners in {@link CatchUp}, what nobody
  * waits for in {@link Upkeep}. Owned by the group's shard.
  *
  * <pre>
@@ -112,10 +112,10 @@ public final class Primary implements Lead {
     private final Replica replica;
     private final GroupContext group;
     private final Requests requests;
-    private final Teaching teaching;
+    private final CatchUp teaching;
     private final Scrub scrub;
     private final List<Upkeep> upkeep;
-    private final Loans loans;
+    private final ReadLeases loans;
     private final Reconciliation reconciliation;
     private final long leadEpoch;
     private final Members members;
@@ -129,7 +129,7 @@ public final class Primary implements Lead {
     private long committedTold;
 
     /** Of this process's own device. */
-    private final Standstill standstill = new Standstill();
+    private final HungDeviceDetector standstill = new HungDeviceDetector();
 
     private long tickedNanos;
 
@@ -154,8 +154,8 @@ public final class Primary implements Lead {
         this.leadEpoch = config.leadEpoch();
         this.requests = new Requests(this, group, environment, replica);
         RangeGate gate = requests.gate();
-        Mending mending = requests.mending();
-        this.teaching = new Teaching(this, group, environment, replica, shard, gate, mending);
+        BlockRepair mending = requests.mending();
+        this.teaching = new CatchUp(this, group, environment, replica, shard, gate, mending);
         this.scrub =
                 new Scrub(this, group, environment, replica, shard, gate, mending, scrubRecord);
         Sweep sweep = new Sweep(this, group, replica, gate);
@@ -166,7 +166,7 @@ public final class Primary implements Lead {
                         new Reclaim(this, group, environment, replica, gate),
                         new Flattening(this, group, environment, replica, gate, requests.seen()),
                         new ArrivingVolume(this, group, environment, replica, gate, sweep));
-        this.loans = new Loans(this, group, environment);
+        this.loans = new ReadLeases(this, group, environment);
         this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());
         this.members = new Members(group, environment);
         takeMembers();
@@ -238,11 +238,11 @@ public final class Primary implements Lead {
         return requests;
     }
 
-    public Mending mending() {
+    public BlockRepair mending() {
         return requests.mending();
     }
 
-    public Teaching teaching() {
+    public CatchUp teaching() {
         return teaching;
     }
 
@@ -250,7 +250,7 @@ public final class Primary implements Lead {
         return scrub;
     }
 
-    public Loans loans() {
+    public ReadLeases loans() {
         return loans;
     }
 

@@ -16,8 +16,8 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.HeldBlocks;
-import io.ashlar.replication.group.blocks.Mending;
 import io.ashlar.replication.group.blocks.RangeGate;
 import io.ashlar.replication.group.blocks.SeenBlocks;
 import io.ashlar.replication.group.replica.GroupContext;
@@ -55,7 +55,7 @@ public final class Requests {
     private final GroupEnvironment environment;
     private final Replica replica;
     private final RangeGate gate = new RangeGate();
-    private final Mending mending;
+    private final BlockRepair mending;
     private final SeenBlocks seen;
     private final CompareRequests comparisons;
     private final OrRequests orWrites;
@@ -90,7 +90,7 @@ public final class Requests {
         this.group = group;
         this.environment = environment;
         this.replica = replica;
-        this.mending = new Mending(primary, group, environment, replica, gate);
+        this.mending = new BlockRepair(primary, group, environment, replica, gate);
         this.seen = new SeenBlocks(primary, group, replica, mending);
         HeldBlocks blocks = new HeldBlocks(environment.rules(), gate, seen);
         this.comparisons = new CompareRequests(primary, environment.rules(), blocks);
@@ -98,7 +98,7 @@ public final class Requests {
         this.snapshots = new SnapshotRequests(this, group, environment, replica, seen);
     }
 
-    Mending mending() {
+    BlockRepair mending() {
         return mending;
     }
 

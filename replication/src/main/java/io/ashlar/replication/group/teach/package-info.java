@@ -1,4 +1,4 @@
-/** How a primary makes members of learners: {@link io.ashlar.replication.group.teach.Teaching}. */
+/** How a primary makes members of learners: {@link io.ashlar.replication.group.teach.CatchUp}. */
 @NullMarked
 package io.ashlar.replication.group.teach;
 

@@ -12,8 +12,8 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.Lead;
-import io.ashlar.replication.group.blocks.Mending;
 import io.ashlar.replication.group.blocks.RangeGate;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
@@ -105,7 +105,7 @@ public final class Scrub implements Upkeep {
     private final Replica replica;
     private final Shard shard;
     private final RangeGate gate;
-    private final Mending mending;
+    private final BlockRepair mending;
     private final ScrubBudget budget;
     private final ScrubSettings settings;
     private final ScrubRecord record;
@@ -124,7 +124,7 @@ public final class Scrub implements Upkeep {
             Replica replica,
             Shard shard,
             RangeGate gate,
-            Mending mending,
+            BlockRepair mending,
             ScrubRecord record) {
         this.primary = primary;
         this.group = group;

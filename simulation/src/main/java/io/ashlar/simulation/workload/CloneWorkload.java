@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * volume, while everything around him breaks. So plain memory says what each volume and each
  * snapshot must show (docs/protocol.md, "Layers").
  */
-public final class Grafter {
+public final class CloneWorkload {
     /** What he uses of the cluster. */
     public interface Ground {
         ControlState newest();
@@ -114,7 +114,7 @@ public final class Grafter {
     private int names;
     private boolean working = true;
 
-    public Grafter(SimWorld world, Ground ground, String pool, int chunkBytes) {
+    public CloneWorkload(SimWorld world, Ground ground, String pool, int chunkBytes) {
         this.world = world;
         this.random = world.random().split();
         this.ground = ground;

@@ -12,8 +12,8 @@ import io.ashlar.common.Sizes;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.Lead;
-import io.ashlar.replication.group.blocks.Mending;
 import io.ashlar.replication.group.blocks.RangeGate;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * range stands still; when nothing is left and all is on its stable storage, it is proposed as a
  * member. Owned by the group's shard.
  */
-public final class Teaching {
-    private static final Logger LOG = LoggerFactory.getLogger(Teaching.class);
+public final class CatchUp {
+    private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
     /** A learner that has not answered for so many resend times is given up; it will ask again. */
     private static final int SILENT_TIMES = 12;
@@ -65,18 +65,18 @@ public final class Teaching {
     private final Replica replica;
     private final Shard shard;
     private final RangeGate gate;
-    private final Mending mending;
+    private final BlockRepair mending;
     private final SortedMap<NodeId, Learner> learners = new TreeMap<>();
     private final CopyCharges charges;
 
-    public Teaching(
+    public CatchUp(
             Lead primary,
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
             Shard shard,
             RangeGate gate,
-            Mending mending) {
+            BlockRepair mending) {
         this.pg = group.id();
         this.primary = primary;
         this.group = group;

@@ -5,7 +5,7 @@ package io.ashlar.replication.group.lead;
  * without an error. Counts only time in which this process runs, in steps. Owned by the group's
  * shard.
  */
-final class Standstill {
+final class HungDeviceDetector {
     /** Longer than any disk that works takes for a write, however many wait. */
     private static final long NANOS_MAX = 10_000_000_000L;
 

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * that changes them is committed, and back into the group as an entry like any write. Owned by the
  * group's shard.
  */
-public final class Mending {
-    private static final Logger LOG = LoggerFactory.getLogger(Mending.class);
+public final class BlockRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockRepair.class);
 
     /** Repairs for backups at a time; a request beyond that comes again with the next read. */
     private static final int REQUESTED_REPAIRS_MAX = 8;
@@ -69,7 +69,7 @@ public final class Mending {
     private final List<BlockRange> requestedRepairs = new ArrayList<>();
     private long nextFetchId = 1;
 
-    public Mending(
+    public BlockRepair(
             Lead primary,
             GroupContext group,
             GroupEnvironment environment,

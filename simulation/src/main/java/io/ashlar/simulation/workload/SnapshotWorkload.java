@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * deletes some (F5). To the history a snapshot is a read of each of its registers at the very
  * instant at which the control log froze them, whatever their owners were told.
  */
-public final class Photographer {
+public final class SnapshotWorkload {
     /** What it uses of the cluster. */
     public interface Studio {
         ControlState newest();
@@ -74,7 +74,7 @@ public final class Photographer {
     private int names;
     private boolean working = true;
 
-    public Photographer(SimWorld world, History history, List<Region> regions, Studio studio) {
+    public SnapshotWorkload(SimWorld world, History history, List<Region> regions, Studio studio) {
         this.world = world;
         this.random = world.random().split();
         this.history = history;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Replicas move for a job that runs: a drain, a rebuild, a rebalance. Only what a group lacks it
  * gets without one.
  */
-public final class Steward {
+public final class PlacementController {
     /** Changes asked for in one step; the next step takes the others. */
     private static final int CHANGES_MAX = 64;
 
@@ -54,7 +54,7 @@ public final class Steward {
     /**
      * @param rules {@link HealingRules#ALL} in every product
      */
-    public Steward(HealingRules rules) {
+    public PlacementController(HealingRules rules) {
         this.rules = rules;
     }
 

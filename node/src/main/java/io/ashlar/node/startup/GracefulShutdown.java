@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * then is taken over as after the end of a process. With nobody to give anything to, as when all
  * nodes stop, it is over at once.
  */
-final class Farewell {
-    private static final Logger LOG = LoggerFactory.getLogger(Farewell.class);
+final class GracefulShutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
 
     /** At a time: each holds its hosts for a moment. */
     private static final int MOVES_MAX = 8;
@@ -58,7 +58,7 @@ final class Farewell {
     private final VolumeMoves moves;
     private final LongSupplier clockNanos;
 
-    Farewell(
+    GracefulShutdown(
             ProcessId self,
             MetadataClient metadata,
             MetadataServer server,

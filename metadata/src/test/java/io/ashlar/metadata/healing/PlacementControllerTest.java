@@ -33,7 +33,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** What moves when nodes come and go: as little as can be, never at once, and nothing in vain. */
-class StewardTest {
+class PlacementControllerTest {
     private static final int MOVES_MAX = 4;
     private static final ClusterSettings SETTINGS =
             new ClusterSettings(Duration.ofSeconds(600), MOVES_MAX, true, 1 << 20, 1 << 30);
@@ -44,7 +44,7 @@ class StewardTest {
     private static final int SOON = 12;
 
     private final Fixture cluster = new Fixture();
-    private final Steward steward = new Steward(HealingRules.ALL);
+    private final PlacementController steward = new PlacementController(HealingRules.ALL);
     private final Set<NodeId> silent = new TreeSet<>();
     private long nowNanos;
     private int replicasMoved;
@@ -61,9 +61,10 @@ class StewardTest {
         cluster.applied(new Command.ChangeSettings(cluster.state().settings(), SETTINGS));
     }
 
-    private Steward.Plan step() {
+    private PlacementController.Plan step() {
         nowNanos += SECOND;
-        Steward.Plan plan = steward.step(cluster.state(), this::hears, Links.WHOLE, nowNanos, LOOP);
+        PlacementController.Plan plan =
+                steward.step(cluster.state(), this::hears, Links.WHOLE, nowNanos, LOOP);
         plan.jobs().forEach(cluster::applied);
         return plan;
     }
@@ -201,7 +202,7 @@ class StewardTest {
     /** Steps until nothing is wanted any more; primaries do their part between the steps. */
     private void settle() {
         for (int i = 0; i < 500; i++) {
-            Steward.Plan plan = step();
+            PlacementController.Plan plan = step();
             plan.retargets().forEach(cluster::applied);
             assertThat(busiest(cluster.state())).isLessThanOrEqualTo(MOVES_MAX);
             if (plan.retargets().isEmpty() && !reconfigureOnce() && plan.jobs().isEmpty()) {

@@ -36,7 +36,7 @@ import java.util.Set;
  *
  * <p>Owned by the group's shard, and lives as long as a lead.
  */
-public final class Loans {
+public final class ReadLeases {
     private final Primary primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
@@ -57,7 +57,7 @@ public final class Loans {
 
     private long recallId;
 
-    Loans(Primary primary, GroupContext group, GroupEnvironment environment) {
+    ReadLeases(Primary primary, GroupContext group, GroupEnvironment environment) {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
