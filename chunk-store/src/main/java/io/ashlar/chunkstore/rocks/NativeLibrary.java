@@ -1,10 +1,15 @@
 package io.ashlar.chunkstore.rocks;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.ashlar.chunkstore.DeviceException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.foreign.SymbolLookup;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -79,9 +84,18 @@ final class NativeLibrary {
 
     /**
      * Replaces the file unless it is byte for byte the library that this process was built with.
+     * Processes that share the directory take turns.
      */
     private static void unpack(Path directory) throws IOException {
         Files.createDirectories(directory);
+        Path lock = directory.resolve(UNPACKED_NAME + ".lock");
+        try (FileChannel channel = FileChannel.open(lock, CREATE, WRITE);
+                FileLock _ = channel.lock()) {
+            replaceIfDifferent(directory);
+        }
+    }
+
+    private static void replaceIfDifferent(Path directory) throws IOException {
         Path target = directory.resolve(UNPACKED_NAME);
         if (Files.isRegularFile(target)) {
             try (InputStream wanted = resource();
