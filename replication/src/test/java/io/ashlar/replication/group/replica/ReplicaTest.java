@@ -32,8 +32,8 @@ class ReplicaTest {
     private static final PgId PG = new PgId(1, 0);
     private static final long ROOM = 4 << 20;
 
-    /** With the 16 MiB that a device has for payloads from the first, this leaves too little. */
-    private static final int TOO_MANY_BLOCKS = 14 * (1 << 20) / Sizes.BLOCK_BYTES;
+    /** The device cannot grow beyond its first 16 MiB of pages, and one of them is taken. */
+    private static final int TOO_MANY_BLOCKS = 16 * (1 << 20) / Sizes.BLOCK_BYTES;
 
     @TempDir Path directory;
 
