@@ -21,61 +21,61 @@ final class ClusterCommand {
         connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
     }
 
-    @Command(
-            name = "set",
-            description = "Change settings; what is not named stays. They hold at once.")
+    @Command(name = "set", description = "Change the given settings, with immediate effect.")
     void set(
             @Mixin Connection connection,
             @Option(
                             names = "--away",
                             paramLabel = "TIME",
                             description =
-                                    "How long a node must be silent until its copies are made anew"
-                                            + " elsewhere, as 90s, 10min, 2h or 1d.")
+                                    "How long a node can be down before its replicas are rebuilt"
+                                            + " elsewhere, for example 90s, 10min, 2h or 1d.")
                     @Nullable String away,
             @Option(
                             names = "--moves-per-node",
                             paramLabel = "N",
                             description =
-                                    "Most groups that a node learns or teaches at a time to even"
-                                            + " out or heal.")
+                                    "Maximum number of groups that a node receives or sends at a"
+                                            + " time while rebalancing or rebuilding.")
                     @Nullable Integer moves,
             @Option(
                             names = "--rebalance",
                             paramLabel = "true|false",
                             arity = "1",
                             description =
-                                    "Whether data is evened out by itself, or only by 'ashlar"
+                                    "Whether data is rebalanced automatically, or only by 'ashlar"
                                             + " rebalance'.")
                     @Nullable Boolean rebalance,
             @Option(
                             names = "--copy-rate-min",
                             paramLabel = "SIZE",
                             description =
-                                    "Bytes per second that a node copies to others however busy"
-                                            + " hosts keep it, as 16MiB.")
+                                    "Bytes per second at which a node copies to others even under"
+                                            + " heavy host I/O, for example 16MiB.")
                     @Nullable String copyMin,
             @Option(
                             names = "--copy-rate-max",
                             paramLabel = "SIZE",
-                            description = "Bytes per second that it copies at most.")
+                            description =
+                                    "Maximum bytes per second at which a node copies to others.")
                     @Nullable String copyMax,
             @Option(
                             names = "--explicit-alua",
                             paramLabel = "true|false",
                             arity = "1",
                             description =
-                                    "Whether hosts may move volumes to other nodes, too, by SET"
-                                            + " TARGET PORT GROUPS. Hosts see it when they scan"
-                                            + " their devices again.")
+                                    "Whether hosts may also move volumes between nodes, with SET"
+                                            + " TARGET PORT GROUPS. Hosts see the change when"
+                                            + " they rescan their devices.")
                     @Nullable Boolean explicitAlua,
             @Option(
                             names = "--trash",
                             paramLabel = "TIME",
                             description =
-                                    "How long volumes that are deleted from now on can be restored,"
-                                            + " as 12h or 7d; 0s to delete them at once. What is in"
-                                            + " the trash already keeps its time.")
+                                    "How long volumes deleted from now on can be restored, for"
+                                            + " example 12h or 7d; 0s deletes them immediately."
+                                            + " Volumes already in the trash keep their retention"
+                                            + " time.")
                     @Nullable String trash) {
         if (away == null
                 && moves == null

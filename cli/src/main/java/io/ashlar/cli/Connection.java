@@ -25,14 +25,14 @@ final class Connection {
             names = "--api",
             paramLabel = "URL",
             description =
-                    "Nodes to ask, separated by commas. Default: $ASHLAR_API, else the"
+                    "Nodes to connect to, separated by commas. Default: $ASHLAR_API, else the"
                             + " development cluster, then this machine's node.")
     private String api = "";
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "table for people (default), json or yaml for programs.")
+            description = "Output format: table (default), json or yaml.")
     private Output output = Output.table;
 
     ApiClient client() {

@@ -8,26 +8,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar device}. */
-@Command(name = "device", description = "Replace devices that have failed.")
+@Command(name = "device", description = "Replace failed devices.")
 final class DeviceCommand {
     @Command(
             name = "replace",
             description =
-                    "Put a new device in the place of one that has failed. What is in its directory"
-                            + " is set aside there, as 'aside-DEVICE', and never removed; mount a"
-                            + " new disk first if the old one does not work. The other replicas fill"
-                            + " the new device.")
+                    "Replace a failed device with a new one. The contents of its directory are"
+                            + " moved to the subdirectory 'aside-DEVICE', and never deleted;"
+                            + " mount a new disk first if the old one is broken. The new device"
+                            + " is filled from the other replicas.")
     void replace(
             @Mixin Connection connection,
             @Mixin Caution caution,
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
             @Parameters(
                             paramLabel = "DEVICE",
-                            description = "The device, as 'ashlar node show' names it.")
+                            description = "The device's id, as shown by 'ashlar node show'.")
                     UUID device,
             @Option(
                             names = "--force",
-                            description = "Also if it has the only newest copy of something.")
+                            description =
+                                    "Replace it even if it holds the only up-to-date replica of"
+                                            + " some data.")
                     boolean force) {
         caution.change(
                 connection,

@@ -16,12 +16,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "export",
         description = {
-            "Copy what a volume contains to a file, or to standard output ('-'), while hosts go"
-                    + " on.",
-            "Of a volume without @SNAPSHOT a snapshot is taken for the time that it takes; the one"
-                    + " at which a stream ends stays, for the next increment. With --from only what"
-                    + " has changed since is written, as a stream for 'ashlar volume import'.",
-            "What was interrupted goes on with --resume."
+            "Export a volume's contents to a file or to standard output ('-'), while hosts keep"
+                    + " using it.",
+            "Without @SNAPSHOT, a temporary snapshot is taken; a stream's snapshot is kept as the"
+                    + " base of the next increment. With --from, only the changes since that"
+                    + " snapshot are written, as a stream for 'ashlar volume import'.",
+            "Use --resume to continue an interrupted export."
         })
 final class ExportCommand implements Runnable {
     enum Format {
@@ -40,7 +40,10 @@ final class ExportCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Connection connection;
 
-    @Parameters(index = "0", paramLabel = "VOLUME[@SNAPSHOT]", description = "What to export.")
+    @Parameters(
+            index = "0",
+            paramLabel = "VOLUME[@SNAPSHOT]",
+            description = "The volume or snapshot to export.")
     private String what = "";
 
     @Parameters(
@@ -52,26 +55,25 @@ final class ExportCommand implements Runnable {
     @Option(
             names = "--from",
             paramLabel = "SNAPSHOT",
-            description = "Only what has changed since this snapshot of the volume.")
+            description = "Export only the changes since this snapshot of the volume.")
     private @Nullable String from;
 
     @Option(
             names = "--format",
             paramLabel = "raw|qcow2|stream",
             description =
-                    "raw (default), qcow2 (needs qemu-img), or stream, which 'ashlar volume import'"
-                            + " checks; with --from always stream.")
+                    "raw (default), qcow2 (needs qemu-img), or stream, which 'ashlar volume"
+                            + " import' verifies; always stream with --from.")
     private @Nullable Format format;
 
     @Option(
             names = "--clear",
             description =
-                    "Write the contents of an encrypted volume in clear on purpose. Without this a"
-                            + " stream of it is sealed: clusters with the same cluster key open"
-                            + " it.")
+                    "Export an encrypted volume unencrypted. By default its stream is encrypted,"
+                            + " and can be imported by clusters with the same cluster key.")
     private boolean clear;
 
-    @Option(names = "--resume", description = "Go on with an export that was interrupted.")
+    @Option(names = "--resume", description = "Resume an interrupted export.")
     private boolean resume;
 
     @Override

@@ -10,11 +10,13 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar host}. */
-@Command(name = "host", description = "Create, list, show and delete hosts, and give them secrets.")
+@Command(
+        name = "host",
+        description = "Create, list, show and delete hosts, and set their CHAP secrets.")
 final class HostCommand {
     private static final String PATH = "/v1/hosts/";
 
-    @Command(name = "create", description = "Make a host known.")
+    @Command(name = "create", description = "Create a host.")
     void create(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
@@ -29,14 +31,14 @@ final class HostCommand {
         connection.print(json, () -> "host " + host + " created\n");
     }
 
-    @Command(name = "list", description = "List the hosts and what they see.")
+    @Command(name = "list", description = "List the hosts and their mappings.")
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/hosts");
         connection.print(
                 json, () -> StatusText.hosts(List.of(Views.of(json, HostSchemas.Host[].class))));
     }
 
-    @Command(name = "show", description = "Show one host and what it sees.")
+    @Command(name = "show", description = "Show one host and its mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
@@ -47,11 +49,12 @@ final class HostCommand {
     @Command(
             name = "chap",
             description = {
-                "Ask a host for a secret at each login (CHAP), or for none any more.",
-                "Its user name is its initiator name, the target's is the target's name. A secret has"
-                        + " 12 to 128 printable ASCII letters without spaces (Windows takes 12 to"
-                        + " 16); the two must differ. Sessions that stand are left alone. Name a"
-                        + " file '-' for standard input; secrets never stand on the command line."
+                "Require a host to authenticate with CHAP at each login, or turn that off.",
+                "The host's user name is its initiator name, and the target's is the target name."
+                        + " A secret is 12 to 128 printable ASCII characters without spaces"
+                        + " (Windows accepts 12 to 16); the two must differ. Established sessions"
+                        + " are not affected. Use '-' as the file to read standard input; secrets"
+                        + " are never given on the command line."
             })
     void chap(
             @Mixin Connection connection,
@@ -59,16 +62,16 @@ final class HostCommand {
             @Option(
                             names = "--secret-file",
                             paramLabel = "FILE",
-                            description = "Holds the secret that the host proves itself with.")
+                            description = "File with the secret that authenticates the host.")
                     @Nullable String secretFile,
             @Option(
                             names = "--mutual-secret-file",
                             paramLabel = "FILE",
                             description =
-                                    "Holds the secret that the target proves itself with, if the"
-                                            + " host asks for that (mutual CHAP).")
+                                    "File with the secret that authenticates the target, if the"
+                                            + " host requests mutual CHAP.")
                     @Nullable String mutualSecretFile,
-            @Option(names = "--none", description = "Ask for no secret any more.") boolean none) {
+            @Option(names = "--none", description = "Turn off CHAP authentication.") boolean none) {
         if (none == (secretFile != null) || (none && mutualSecretFile != null)) {
             throw connection.usage("give --secret-file FILE, or --none");
         }
@@ -102,15 +105,15 @@ final class HostCommand {
     @Command(
             name = "nqn",
             description = {
-                "Give a host a name by which it connects with NVMe, or take it away.",
-                "By it the host sees the volumes that are mapped to it. Linux has the name in"
+                "Add or remove an NQN with which a host connects over NVMe.",
+                "With this NQN the host sees the volumes that are mapped to it. Linux keeps it in"
                         + " /etc/nvme/hostnqn."
             })
     void nqn(
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
-            @Parameters(paramLabel = "NQN", description = "Its name for NVMe.") String nqn,
-            @Option(names = "--remove", description = "Take the name away.") boolean remove) {
+            @Parameters(paramLabel = "NQN", description = "Its NVMe qualified name.") String nqn,
+            @Option(names = "--remove", description = "Remove the NQN.") boolean remove) {
         JsonNode json =
                 connection
                         .client()
@@ -123,9 +126,7 @@ final class HostCommand {
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
     }
 
-    @Command(
-            name = "delete",
-            description = "Forget a host that sees nothing any more, and its secrets.")
+    @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
     void delete(
             @Mixin Connection connection,
             @Mixin Caution caution,

@@ -11,14 +11,14 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "host-group",
         description = {
-            "Create, list, show and delete host groups, and put hosts into them.",
-            "All hosts of a group see what 'ashlar volume map --group' maps to it, under the same"
-                    + " LUNs; each may see more."
+            "Create, list, show and delete host groups, and manage their members.",
+            "All hosts of a group see the volumes mapped with 'ashlar volume map --group', under"
+                    + " the same LUNs; each may also have its own mappings."
         })
 final class HostGroupCommand {
     private static final String PATH = "/v1/host-groups/";
 
-    @Command(name = "create", description = "Make a host group.")
+    @Command(name = "create", description = "Create a host group.")
     void create(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
@@ -37,7 +37,7 @@ final class HostGroupCommand {
                 () -> HostGroupText.groups(List.of(Views.of(json, HostSchemas.HostGroup[].class))));
     }
 
-    @Command(name = "show", description = "Show the hosts of a group and what they see by it.")
+    @Command(name = "show", description = "Show a group's hosts and mappings.")
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
@@ -48,7 +48,7 @@ final class HostGroupCommand {
 
     @Command(
             name = "add",
-            description = "Put a host into a group; it must have the group's LUNs free.")
+            description = "Add a host to a group; the group's LUNs must be free on the host.")
     void add(
             @Mixin Connection connection,
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
@@ -60,7 +60,7 @@ final class HostGroupCommand {
 
     @Command(
             name = "remove",
-            description = "Take a host out of a group; it does not see the group's volumes then.")
+            description = "Remove a host from a group; it loses access to the group's volumes.")
     void remove(
             @Mixin Connection connection,
             @Mixin Caution caution,
@@ -79,7 +79,7 @@ final class HostGroupCommand {
 
     @Command(
             name = "delete",
-            description = "Forget a group that has no mappings any more; its hosts stay.")
+            description = "Delete a group that has no mappings; its hosts are kept.")
     void delete(
             @Mixin Connection connection,
             @Mixin Caution caution,

@@ -15,12 +15,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "import",
         description = {
-            "Make a volume from a file, or bring one up to date by a stream of 'ashlar volume"
-                    + " export --from'.",
-            "A stream that is damaged, not whole, or goes on from another snapshot changes nothing."
-                    + " Until all of it has come no host can use the volume, so it asks first if"
-                    + " any sees it.",
-            "What was interrupted goes on with --resume, or is given up with --cancel VOLUME."
+            "Create a volume from a file, or update one with an incremental stream from 'ashlar"
+                    + " volume export --from'.",
+            "A stream that is corrupt, incomplete, or based on another snapshot changes nothing."
+                    + " No host can use the volume until the import ends, so the command asks for"
+                    + " confirmation if the volume is mapped.",
+            "Continue an interrupted import with --resume, or cancel it with --cancel VOLUME."
         })
 final class ImportCommand implements Runnable {
     @Spec
@@ -39,16 +39,18 @@ final class ImportCommand implements Runnable {
             index = "0",
             paramLabel = "FILE",
             description =
-                    "A stream, the plain contents of a disk, a block device, or an image that"
-                            + " qemu-img knows (qcow2, VMDK, VHD, VHDX, VDI); '-' for standard input."
-                            + " With --cancel the volume.")
+                    "A stream, a raw disk image, a block device, or an image that qemu-img"
+                            + " supports (qcow2, VMDK, VHD, VHDX, VDI); '-' for standard input."
+                            + " With --cancel, the volume.")
     private String file = "";
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "VOLUME",
-            description = "A new volume; with a stream --from a snapshot one that has that.")
+            description =
+                    "A new volume or, for an incremental stream, a volume that has its base"
+                            + " snapshot.")
     private @Nullable String volume;
 
     @Option(
@@ -61,39 +63,40 @@ final class ImportCommand implements Runnable {
             names = {"-s", "--size"},
             paramLabel = "SIZE",
             description =
-                    "Size of a new volume, for example 10GiB; needed for plain contents from"
-                            + " standard input.")
+                    "Size of a new volume, for example 10GiB; required for raw data from standard"
+                            + " input.")
     private @Nullable String size;
 
     @Option(
             names = "--zero-rest",
             description =
-                    "Plain contents from standard input may be shorter than --size says; the rest"
-                            + " reads as zeros. Without this they are taken for broken off.")
+                    "Allow raw data from standard input to be shorter than --size; the rest reads"
+                            + " as zeros. By default, short input is treated as truncated.")
     private boolean zeroRest;
 
     @Option(
             names = "--plain",
-            description = "Take the bytes as they are, though they look like an image or a stream.")
+            description =
+                    "Import the bytes as raw data, even if they look like an image or a stream.")
     private boolean plain;
 
     @Option(
             names = "--encrypted",
             negatable = true,
             description =
-                    "Encrypt what is stored of the new volume, as 'ashlar volume create' does; one"
-                            + " that is there must be encrypted already. So it is for a sealed"
-                            + " stream if neither is said.")
+                    "Encrypt the new volume at rest, as 'ashlar volume create' does; an existing"
+                            + " volume must already be encrypted. This is the default for an"
+                            + " encrypted stream.")
     private @Nullable Boolean encrypted;
 
-    @Option(names = "--resume", description = "Go on with an import that was interrupted.")
+    @Option(names = "--resume", description = "Resume an interrupted import.")
     private boolean resume;
 
     @Option(
             names = "--cancel",
             description =
-                    "Give up an import that was interrupted. The volume shows what it did before,"
-                            + " or is deleted if it was made for the import.")
+                    "Cancel an interrupted import. The volume reverts to its previous contents,"
+                            + " or is deleted if it was created for the import.")
     private boolean cancel;
 
     @Override

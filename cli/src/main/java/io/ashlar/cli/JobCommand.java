@@ -12,14 +12,12 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar job}. */
-@Command(name = "job", description = "List, show, pause, resume and cancel work that takes long.")
+@Command(name = "job", description = "List, show, pause, resume and cancel long-running jobs.")
 final class JobCommand {
-    @Command(
-            name = "list",
-            description = "List the jobs that are open, and with --all those that ended lately.")
+    @Command(name = "list", description = "List open jobs and, with --all, recently ended ones.")
     void list(
             @Mixin Connection connection,
-            @Option(names = "--all", description = "Those that have ended, too.") boolean all) {
+            @Option(names = "--all", description = "Include jobs that have ended.") boolean all) {
         JsonNode json = connection.client().get("/v1/jobs");
         connection.print(
                 json, () -> list(List.of(Views.of(json, ClusterSchemas.Job[].class)), all));
@@ -36,33 +34,34 @@ final class JobCommand {
     @Command(name = "show", description = "Show one job.")
     void show(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "JOB", description = "Its number.") long job) {
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
         JsonNode json = connection.client().get("/v1/jobs/" + job);
         connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
     }
 
-    @Command(name = "pause", description = "Have a job begin nothing new; copies under way end.")
+    @Command(name = "pause", description = "Pause a job; copies in progress complete.")
     void pause(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "JOB", description = "Its number.") long job) {
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
         wish(connection, job, "pause");
     }
 
-    @Command(name = "resume", description = "Let a paused job go on.")
+    @Command(name = "resume", description = "Resume a paused job.")
     void resume(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "JOB", description = "Its number.") long job) {
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
         wish(connection, job, "resume");
     }
 
     @Command(
             name = "cancel",
             description = {
-                "End a job. What it has done stays; a node whose drain is cancelled is active again."
+                "Cancel a job. Completed work is not undone; cancelling a drain makes its node"
+                        + " active again."
             })
     void cancel(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "JOB", description = "Its number.") long job) {
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
         wish(connection, job, "cancel");
     }
 

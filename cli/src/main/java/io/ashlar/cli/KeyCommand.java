@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar key}. */
-@Command(name = "key", description = "Make, list and rotate the keys that all encryption rests on.")
+@Command(
+        name = "key",
+        description = "Create, list and rotate the cluster keys, on which all encryption depends.")
 final class KeyCommand {
     private static final String PATH = "/v1/keys";
 
@@ -28,10 +30,11 @@ final class KeyCommand {
     @Command(
             name = "create",
             description = {
-                "Make a file with a cluster key, or add a newer key to it.",
-                "Copy it to every node, readable by the node's user only, and name it as 'keyFile' in"
-                        + " its configuration. Keep a copy in a safe place: what is encrypted is lost"
-                        + " with the keys. After adding one, see 'ashlar key rotate'."
+                "Create a file with a cluster key, or add a newer key to it.",
+                "Copy the file to every node, readable only by the node's user, and set it as"
+                        + " 'keyFile' in the node's configuration. Keep a backup in a safe place:"
+                        + " without the keys, encrypted data is lost. After adding a key, see"
+                        + " 'ashlar key rotate'."
             })
     void create(
             @Parameters(
@@ -54,8 +57,9 @@ final class KeyCommand {
     @Command(
             name = "list",
             description = {
-                "List the cluster keys, the newest last: which nodes have them, what they seal.",
-                "An old one that seals nothing can be removed from the key files."
+                "List the cluster keys, newest last, with the nodes that have them and what they"
+                        + " encrypt.",
+                "An old key that encrypts nothing can be removed from the key files."
             })
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
@@ -77,13 +81,12 @@ final class KeyCommand {
     @Command(
             name = "rotate",
             description = {
-                "Seal with the newest key what older ones have sealed.",
-                "It refuses while a node lacks the newest key. Data is not"
-                        + " written again: volumes keep their own keys, and only those are sealed"
-                        + " anew.",
-                "Who has an old key file and an old copy of a node's disk still has the volumes'"
-                        + " keys. If that can be, copy the data to new volumes, and delete the old"
-                        + " ones."
+                "Re-encrypt volume keys and secrets with the newest cluster key.",
+                "Refused while a node lacks the newest key. No data is rewritten: volumes keep"
+                        + " their own keys, and only those keys are re-encrypted.",
+                "Anyone with an old key file and an old copy of a node's disk still has the"
+                        + " volume keys. If that is a risk, copy the data to new volumes, and"
+                        + " delete the old ones."
             })
     void rotate(@Mixin Connection connection) {
         JsonNode json = connection.client().change("POST", PATH + "/rotate", null);

@@ -30,10 +30,10 @@ import tools.jackson.databind.JsonNode;
         version = "ashlar 0.1.0",
         footerHeading = "%nExit codes:%n",
         footer = {
-            "  0  done",
-            "  1  not done; the reason is on standard error",
-            "  2  the command line is wrong",
-            "  3  no node answers"
+            "  0  success",
+            "  1  failure; the reason is on standard error",
+            "  2  invalid command line",
+            "  3  no node responds"
         })
 public final class Main implements Runnable {
     private static final Set<String> TELLS_OF_ALL = Set.of("help", "completion");
@@ -121,7 +121,7 @@ public final class Main implements Runnable {
                 spec.commandLine(), "name a command; 'ashlar help' lists them");
     }
 
-    @Command(name = "help", description = "Explain a command, as its --help does.")
+    @Command(name = "help", description = "Show a command's help, like its --help.")
     void help(
             @Parameters(
                             paramLabel = "COMMAND",
@@ -131,7 +131,7 @@ public final class Main implements Runnable {
         Help.show(spec.commandLine(), words == null ? List.of() : words);
     }
 
-    @Command(name = "status", description = "Show the cluster at a glance.")
+    @Command(name = "status", description = "Show the cluster's status.")
     void status(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/status");
         connection.print(
@@ -141,15 +141,15 @@ public final class Main implements Runnable {
     @Command(
             name = "capacity",
             description = {
-                "Show what there is room for, per pool and failure domain, and when it is used up.",
-                "That rests on samples which the nodes keep for three weeks."
+                "Show capacity per pool and failure domain, and when it will run out.",
+                "The forecast is based on samples that the nodes keep for three weeks."
             })
     void capacity(
             @Mixin Connection connection,
             @Option(
                             names = "--lose",
                             paramLabel = "NODE",
-                            description = "Show what losing this node would leave, too.")
+                            description = "Also show the effect of losing this node.")
                     @Nullable Integer lose) {
         JsonNode json =
                 connection.client().get("/v1/capacity" + (lose == null ? "" : "?lose=" + lose));
@@ -161,14 +161,17 @@ public final class Main implements Runnable {
             name = "audit",
             description = {
                 "Show who changed what, and when: the newest entries of the audit log.",
-                "There are no accounts: USER is who ran the 'ashlar' command, as that said itself."
+                "There are no user accounts: USER is the name that the 'ashlar' command reported"
+                        + " for whoever ran it."
             })
     void audit(
             @Mixin Connection connection,
             @Option(
                             names = "--limit",
                             paramLabel = "N",
-                            description = "Most entries, up to 4096; default: ${DEFAULT-VALUE}.",
+                            description =
+                                    "Maximum number of entries, up to 4096; default:"
+                                            + " ${DEFAULT-VALUE}.",
                             defaultValue = "100")
                     int limit) {
         JsonNode json = connection.client().get("/v1/audit?limit=" + limit);
@@ -179,7 +182,9 @@ public final class Main implements Runnable {
 
     @Command(
             name = "rebalance",
-            description = "Even data out over the nodes, as a job; by itself it does so, too.")
+            description =
+                    "Start a job that rebalances data over the nodes; this also happens"
+                            + " automatically.")
     void rebalance(@Mixin Connection connection) {
         JobCommand.start(
                 connection, new ClusterSchemas.StartJob("REBALANCE", null, null, null, null));

@@ -33,7 +33,7 @@ final class NodeCommand {
         connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
     }
 
-    @Command(name = "cordon", description = "Put nothing new on a node; what is there stays.")
+    @Command(name = "cordon", description = "Place nothing new on a node; its existing data stays.")
     void cordon(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
@@ -43,8 +43,8 @@ final class NodeCommand {
     @Command(
             name = "drain",
             description = {
-                "Move everything off a node: replicas, leads, and the ownership of volumes.",
-                "It is a job, which goes on in the background: 'ashlar job list' shows it.",
+                "Move everything off a node: replicas, primaries, and the ownership of volumes.",
+                "The drain runs as a background job; see 'ashlar job list'.",
                 "Cancelling it, or 'ashlar node uncordon', makes the node active again."
             })
     void drain(
@@ -55,7 +55,7 @@ final class NodeCommand {
 
     @Command(
             name = "uncordon",
-            description = "End cordon or drain: the node takes its share again.")
+            description = "End a cordon or drain, so that the node gets its share of data again.")
     void uncordon(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
@@ -65,14 +65,13 @@ final class NodeCommand {
     @Command(
             name = "replace",
             description = {
-                "Drain a node and have another take its place: replica for replica, and its vote.",
-                "It goes on in the background; 'ashlar node show OLD' tells what is left."
+                "Drain a node, and move its replicas (one for one) and its vote to a replacement.",
+                "This runs in the background; 'ashlar node show OLD' shows what remains."
             })
     void replace(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "OLD", description = "Id of the node that goes.") int node,
-            @Parameters(paramLabel = "NEW", description = "Id of the node that takes its place.")
-                    int heir) {
+            @Parameters(paramLabel = "OLD", description = "Id of the node to replace.") int node,
+            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.") int heir) {
         JsonNode json =
                 connection
                         .client()
@@ -94,9 +93,9 @@ final class NodeCommand {
     @Command(
             name = "set",
             description = {
-                "Set a node's weight or failure domain. Replicas move by themselves, as few as will"
-                        + " do.",
-                "What is set here stands over what the node's configuration and its disks say."
+                "Set a node's weight or failure domain. As few replicas as possible then move"
+                        + " automatically.",
+                "These settings override the node's configuration and the size of its disks."
             })
     void set(
             @Mixin Connection connection,
@@ -105,15 +104,15 @@ final class NodeCommand {
                             names = "--weight",
                             paramLabel = "W",
                             description =
-                                    "Its share of the replicas in proportion to others' weights;"
-                                            + " 'auto' (the default): the capacity of its devices"
-                                            + " in GiB.")
+                                    "Its share of the replicas, relative to other nodes' weights;"
+                                            + " 'auto' (the default) uses the capacity of its"
+                                            + " devices in GiB.")
                     @Nullable String weight,
             @Option(
                             names = "--failure-domain",
                             paramLabel = "D",
                             description =
-                                    "Label of its rack or host; '' for the one of its"
+                                    "Label of its rack or host; '' for the one in its"
                                             + " configuration.")
                     @Nullable String failureDomain) {
         if (weight == null && failureDomain == null) {
@@ -171,8 +170,8 @@ final class NodeCommand {
     @Command(
             name = "rebuild",
             description = {
-                "Make what a silent node holds anew on other nodes, without waiting for the time",
-                "that is set ('ashlar cluster show'). It is a job, and ends if the node comes back."
+                "Rebuild a down node's replicas on other nodes, without waiting for the",
+                "configured delay ('ashlar cluster show'). The job ends if the node returns."
             })
     void rebuild(
             @Mixin Connection connection,
@@ -181,7 +180,7 @@ final class NodeCommand {
                 connection, new ClusterSchemas.StartJob("REBUILD", node, null, null, null));
     }
 
-    @Command(name = "remove", description = "Forget a node that is empty and has been stopped.")
+    @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")
     void remove(
             @Mixin Connection connection,
             @Mixin Caution caution,

@@ -20,9 +20,10 @@ final class PoolCommand {
     @Command(
             name = "create",
             description = {
-                "Create a pool, for volumes that are to have another number of copies, or to be"
-                        + " compressed.",
-                "Its groups are spread over all active nodes. Their number and that of copies stay."
+                "Create a pool, for volumes that need a different number of replicas, or"
+                        + " compression.",
+                "Its placement groups are spread over all active nodes. The numbers of groups and"
+                        + " replicas cannot be changed later."
             })
     void create(
             @Mixin Connection connection,
@@ -30,14 +31,15 @@ final class PoolCommand {
             @Option(
                             names = "--replicas",
                             paramLabel = "N",
-                            description = "Copies of everything; default 3.")
+                            description = "Number of replicas; default 3.")
                     @Nullable Integer replicas,
             @Option(
                             names = "--in-sync-min",
                             paramLabel = "N",
                             description =
-                                    "With fewer copies in sync it takes no writes; default: one less"
-                                            + " than copies, and 1 at least.")
+                                    "Minimum number of in-sync replicas to accept writes;"
+                                            + " default: one less than --replicas, and at least"
+                                            + " 1.")
                     @Nullable Integer inSyncMin,
             @Option(
                             names = "--groups",
@@ -54,8 +56,8 @@ final class PoolCommand {
     @Command(
             name = "set",
             description = {
-                "Set whether a pool compresses. It holds for what is written from now on; what is"
-                        + " there stays as it is, and can be read."
+                "Set a pool's compression for future writes. Existing data is not rewritten, and"
+                        + " stays readable."
             })
     void set(
             @Mixin Connection connection,
@@ -80,8 +82,9 @@ final class PoolCommand {
     @Command(
             name = "delete",
             description = {
-                "Delete a pool in which no volume lies, not even in the trash.",
-                "'ashlar volume move-pool' moves volumes to another one. The last pool stays."
+                "Delete a pool that has no volumes, including those in the trash.",
+                "'ashlar volume move-pool' moves volumes to another pool. The last pool cannot be"
+                        + " deleted."
             })
     void delete(
             @Mixin Connection connection,
@@ -99,8 +102,9 @@ final class PoolCommand {
     @Command(
             name = "qos",
             description = {
-                "Limit how much hosts may ask of all volumes of a pool together.",
-                "It holds at once, in place of former limits. A volume may have limits of its own."
+                "Set QoS limits that all volumes of a pool share.",
+                "They replace the previous limits immediately. A volume may also have its own"
+                        + " limits."
             })
     void qos(
             @Mixin Connection connection,

@@ -10,24 +10,23 @@ import tools.jackson.databind.JsonNode;
 
 /** Limits of a volume or a pool, as options, and what is done with them. */
 final class QosOptions {
-    @Option(names = "--iops", paramLabel = "N", description = "Commands per second, from 10 on.")
+    @Option(names = "--iops", paramLabel = "N", description = "Commands per second, at least 10.")
     private @Nullable Long iops;
 
     @Option(
             names = "--bandwidth",
             paramLabel = "SIZE",
-            description = "Bytes per second, from 1MiB on, for example 100MiB.")
+            description = "Bytes per second, at least 1MiB, for example 100MiB.")
     private @Nullable String bandwidth;
 
     @Option(
             names = "--burst",
             paramLabel = "TIME",
             description =
-                    "What was left unused for so long may be used at once, for example 10s; up to"
-                            + " 1h.")
+                    "How long unused quota accumulates for a burst, for example 10s; up to 1h.")
     private @Nullable String burst;
 
-    @Option(names = "--none", description = "Take all limits away.")
+    @Option(names = "--none", description = "Remove all limits.")
     private boolean isNone;
 
     /**

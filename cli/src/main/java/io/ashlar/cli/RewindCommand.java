@@ -18,10 +18,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rewind",
         description = {
-            "Make a volume show what it had at a time, as near as its snapshots allow.",
-            "Goes back to the newest snapshot up to then; 'ashlar snapshot schedule' sees to it that"
-                    + " there is one. What the volume shows now is kept by another snapshot.",
-            "Unmount it first: a host that has it mounted does not expect other contents."
+            "Roll a volume back to a point in time, as closely as its snapshots allow.",
+            "Uses the newest snapshot at or before that time; 'ashlar snapshot schedule' ensures"
+                    + " that there is one. The current contents are kept in a new snapshot.",
+            "Unmount the volume first: a host that has it mounted does not expect its contents to"
+                    + " change."
         })
 final class RewindCommand implements Callable<Integer> {
     /** By UTC unless it says otherwise. */
@@ -50,10 +51,10 @@ final class RewindCommand implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "TIME",
-            description = "A time by UTC, for example 2026-12-17T10:00:00Z.")
+            description = "A time in UTC, for example 2026-12-17T10:00:00Z.")
     private @Nullable String to;
 
-    @Option(names = "--by", paramLabel = "TIME", description = "So far back, for example 30min.")
+    @Option(names = "--by", paramLabel = "TIME", description = "How far back, for example 30min.")
     private @Nullable String by;
 
     @Override

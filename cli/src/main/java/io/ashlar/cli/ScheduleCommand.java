@@ -14,9 +14,9 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "schedule",
         description = {
-            "Have snapshots taken by themselves, and old ones deleted.",
-            "A volume can be in several, for instance an hourly and a daily one. Rename or protect"
-                    + " a snapshot to keep it for longer."
+            "Take snapshots automatically, and delete old ones.",
+            "A volume can be in several schedules, for example an hourly and a daily one. Rename"
+                    + " or protect a snapshot to keep it longer."
         })
 final class ScheduleCommand {
     private static final String PATH = "/v1/schedules";
@@ -24,10 +24,9 @@ final class ScheduleCommand {
     @Command(
             name = "set",
             description = {
-                "Make a schedule, or change the one of that name. Its snapshots are called"
-                        + " NAME-yyyymmdd-hhmm, by UTC.",
-                "Asks first if volumes leave it by that, or if it would keep fewer snapshots than"
-                        + " there are."
+                "Create or change a schedule. Its snapshots are named NAME-yyyymmdd-hhmm, in UTC.",
+                "Asks for confirmation if this removes volumes from the schedule, or would keep"
+                        + " fewer snapshots than exist."
             })
     void set(
             @Mixin Connection connection,
@@ -40,8 +39,8 @@ final class ScheduleCommand {
                             split = ",",
                             arity = "1",
                             description =
-                                    "The volumes, with commas between: all at the same point in"
-                                            + " time.")
+                                    "The volumes, separated by commas; all are captured at the"
+                                            + " same point in time.")
                     List<String> volumes,
             @Option(
                             names = "--every",
@@ -53,8 +52,8 @@ final class ScheduleCommand {
                             names = "--at",
                             paramLabel = "TIME",
                             description =
-                                    "How long after the full hour, or after midnight UTC, for"
-                                            + " example 30min or 02:00; default: at once.")
+                                    "Offset from the full hour, or from midnight UTC, for example"
+                                            + " 30min or 02:00; default: none.")
                     @Nullable String at,
             @Option(
                             names = "--keep",
@@ -142,7 +141,7 @@ final class ScheduleCommand {
                 + "\n";
     }
 
-    @Command(name = "list", description = "List the schedules, and when they are due next.")
+    @Command(name = "list", description = "List the schedules, and when each is next due.")
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get(PATH);
         connection.print(
@@ -152,7 +151,7 @@ final class ScheduleCommand {
                                 List.of(Views.of(json, SnapshotSchemas.Schedule[].class))));
     }
 
-    @Command(name = "delete", description = "Delete a schedule; the snapshots that it took stay.")
+    @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
     void delete(
             @Mixin Connection connection,
             @Mixin Caution caution,

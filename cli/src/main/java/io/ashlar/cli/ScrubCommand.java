@@ -11,17 +11,16 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar scrub}. */
-@Command(
-        name = "scrub",
-        description = "Compare the copies of all data, and repair what is damaged.")
+@Command(name = "scrub", description = "Compare the replicas of all data, and repair corruption.")
 final class ScrubCommand {
     @Command(
             name = "start",
             description =
-                    "Start a scrub of all data or of one volume, at full rate, as a job. Without --deep it is a"
-                            + " sample: of each chunk that any copy has, one piece of 256 KiB (a"
-                            + " sixteenth of a chunk of 4 MiB, another one each time) is read and"
-                            + " compared on every copy. Only --deep looks at everything.")
+                    "Start a job that scrubs all data or one volume, at full rate. Without --deep"
+                            + " it is a sample: for each chunk that any replica has, one 256 KiB"
+                            + " range (a sixteenth of a 4 MiB chunk, a different one each time)"
+                            + " is read and compared on every replica. Only --deep checks"
+                            + " everything.")
     void start(
             @Mixin Connection connection,
             @Parameters(
@@ -30,7 +29,7 @@ final class ScrubCommand {
                             defaultValue = "all",
                             description = "A volume, or all (default).")
                     String volume,
-            @Option(names = "--deep", description = "Read and verify every block of every copy.")
+            @Option(names = "--deep", description = "Read and verify every block of every replica.")
                     boolean deep) {
         @Nullable String name = volume.equals("all") ? null : volume;
         JobCommand.start(connection, new ClusterSchemas.StartJob("SCRUB", null, name, deep, null));
@@ -39,11 +38,11 @@ final class ScrubCommand {
     @Command(
             name = "status",
             description =
-                    "Show what scrubs do and have found, and when each node's groups were scrubbed,"
-                            + " as far as the processes that lead them know.")
+                    "Show scrub progress and findings, and when each node's groups were last"
+                            + " scrubbed, as far as their primaries' processes know.")
     void status(
             @Mixin Connection connection,
-            @Option(names = "--groups", description = "Each placement group, too.")
+            @Option(names = "--groups", description = "Also show each placement group.")
                     boolean groups) {
         JsonNode json = connection.client().get("/v1/scrub");
         connection.print(

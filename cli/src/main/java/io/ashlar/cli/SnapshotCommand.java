@@ -15,8 +15,8 @@ import tools.jackson.databind.node.ObjectNode;
         name = "snapshot",
         subcommands = ScheduleCommand.class,
         description = {
-            "Keep what volumes contain at a point in time, and go back to it.",
-            "A snapshot costs nothing until hosts overwrite what it shows."
+            "Take point-in-time snapshots of volumes, and roll back to them.",
+            "A snapshot uses no space until hosts overwrite its data."
         })
 final class SnapshotCommand {
     private static final String PATH = "/v1/snapshots";
@@ -26,8 +26,8 @@ final class SnapshotCommand {
             name = "create",
             description = {
                 "Take a snapshot of a volume, or of several at the same point in time.",
-                "Hosts go on meanwhile. It is what a host would find after a loss of power; freeze"
-                        + " its file systems (fsfreeze) for more."
+                "Hosts keep running. The snapshot is crash-consistent, as after a power failure;"
+                        + " freeze the file systems (fsfreeze) for stronger consistency."
             })
     void create(
             @Mixin Connection connection,
@@ -36,7 +36,7 @@ final class SnapshotCommand {
                             paramLabel = "VOLUME",
                             split = ",",
                             arity = "1",
-                            description = "The volumes, with commas between.")
+                            description = "The volumes, separated by commas.")
                     List<String> volumes,
             @Parameters(index = "1", paramLabel = "NAME", description = "The snapshot's name.")
                     String name) {
@@ -51,7 +51,10 @@ final class SnapshotCommand {
     @Command(name = "list", description = "List the snapshots of all volumes, or of one.")
     void list(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "VOLUME", arity = "0..1", description = "Only this one's.")
+            @Parameters(
+                            paramLabel = "VOLUME",
+                            arity = "0..1",
+                            description = "List only this volume's snapshots.")
                     @Nullable String volume) {
         String filter = volume == null ? "" : "?volume=" + ApiClient.segment(volume);
         JsonNode json = connection.client().get(PATH + filter);
@@ -65,16 +68,16 @@ final class SnapshotCommand {
     @Command(
             name = "show",
             description = {
-                "Show one snapshot, and what only it shows: deleting it frees that at most.",
-                "Of a large volume that takes a while, about a minute for 10 TiB; then only --space"
-                        + " waits for it."
+                "Show one snapshot and its unique space, the most that deleting it frees.",
+                "For a large volume this takes a while, about a minute for 10 TiB, and is shown"
+                        + " only with --space."
             })
     void show(
             @Mixin Connection connection,
-            @Parameters(paramLabel = LABEL, description = "Which one.") SnapshotName which,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
             @Option(
                             names = "--space",
-                            description = "Sum up its own space, however long that takes.")
+                            description = "Compute its unique space, however long that takes.")
                     boolean space) {
         JsonNode json = connection.client().get(which.path());
         if (json instanceof ObjectNode snapshot) {
@@ -90,9 +93,9 @@ final class SnapshotCommand {
     @Command(
             name = "diff",
             description = {
-                "List the parts of a volume that have changed between two snapshots.",
-                "Nothing is read for it: a part that was written or discarded counts, whatever is"
-                        + " there now, and never is one missing."
+                "List the extents of a volume that changed between two snapshots.",
+                "No data is read: every extent that was written or discarded is listed,"
+                        + " regardless of its contents, and no change is missed."
             })
     void diff(
             @Mixin Connection connection,
@@ -101,14 +104,15 @@ final class SnapshotCommand {
                             names = "--from",
                             paramLabel = "SNAPSHOT",
                             description =
-                                    "The older one; or VOLUME@SNAPSHOT of a volume that was cloned."
-                                            + " Default: nothing, which lists all that is there.")
+                                    "The older snapshot, or VOLUME@SNAPSHOT of a volume that was"
+                                            + " cloned. Default: none, which lists all allocated"
+                                            + " extents.")
                     @Nullable String from,
             @Option(
                             names = "--to",
                             paramLabel = "SNAPSHOT",
                             required = true,
-                            description = "The newer one.")
+                            description = "The newer snapshot.")
                     String to) {
         var pages =
                 new ExtentPages(
@@ -119,10 +123,10 @@ final class SnapshotCommand {
         ExtentText.print(connection, pages);
     }
 
-    @Command(name = "rename", description = "Give a snapshot another name.")
+    @Command(name = "rename", description = "Rename a snapshot.")
     void rename(
             @Mixin Connection connection,
-            @Parameters(paramLabel = LABEL, description = "Which one.") SnapshotName which,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
             @Parameters(paramLabel = "NEW", description = "Its new name.") String name) {
         change(
                 connection,
@@ -131,17 +135,17 @@ final class SnapshotCommand {
                 "is called " + name);
     }
 
-    @Command(name = "protect", description = "Keep a snapshot from being deleted.")
+    @Command(name = "protect", description = "Protect a snapshot from deletion.")
     void protect(
             @Mixin Connection connection,
-            @Parameters(paramLabel = LABEL, description = "Which one.") SnapshotName which) {
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
         change(connection, which, new SnapshotSchemas.ChangeSnapshot(null, true), "is protected");
     }
 
-    @Command(name = "unprotect", description = "Let a snapshot be deleted again.")
+    @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
     void unprotect(
             @Mixin Connection connection,
-            @Parameters(paramLabel = LABEL, description = "Which one.") SnapshotName which) {
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
         change(
                 connection,
                 which,
@@ -161,13 +165,13 @@ final class SnapshotCommand {
     @Command(
             name = "delete",
             description = {
-                "Delete a snapshot; what nobody else shows is freed by and by.",
-                "One that is protected, or that a clone rests on, is not deleted."
+                "Delete a snapshot; its unique space is reclaimed in the background.",
+                "A snapshot that is protected, or that a clone depends on, cannot be deleted."
             })
     void delete(
             @Mixin Connection connection,
             @Mixin Caution caution,
-            @Parameters(paramLabel = LABEL, description = "Which one.") SnapshotName which) {
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
         caution.change(
                 connection,
                 new Caution.Deed("delete snapshot " + which + " for good", true),
@@ -180,19 +184,22 @@ final class SnapshotCommand {
     @Command(
             name = "rollback",
             description = {
-                "Make a volume show a snapshot again. What it shows now is kept by another one.",
-                "Unmount it first: a host that has it mounted does not expect other contents."
+                "Roll a volume back to a snapshot. Its current contents are kept in a new"
+                        + " snapshot.",
+                "Unmount the volume first: a host that has it mounted does not expect its"
+                        + " contents to change."
             })
     void rollback(
             @Mixin Connection connection,
             @Mixin Caution caution,
-            @Parameters(paramLabel = LABEL, description = "What to go back to.") SnapshotName which,
+            @Parameters(paramLabel = LABEL, description = "The snapshot to roll back to.")
+                    SnapshotName which,
             @Option(
                             names = "--keep",
                             paramLabel = "NAME",
                             description =
-                                    "Name of the snapshot that keeps what it shows now; default:"
-                                            + " one made of the time.")
+                                    "Name of the snapshot that keeps the current contents;"
+                                            + " default: generated from the time.")
                     @Nullable String keep) {
         caution.change(
                 connection,

@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "top",
         description = {
-            "Show what hosts do with volumes now: commands and bytes per second, latencies.",
-            "Refreshes on a terminal, until q or Ctrl-C; elsewhere it prints one table after the"
-                    + " other. A narrow terminal shows fewer columns.",
-            "A latency is the time at the volume's owner; a node's figures are those of the volumes"
-                    + " that it owns. 'others' are flushes, trims and changes of reservations."
+            "Show live I/O statistics of volumes: IOPS, throughput and latency.",
+            "On a terminal it refreshes until q or Ctrl-C; otherwise it prints one table per"
+                    + " interval. A narrow terminal shows fewer columns.",
+            "Latency is measured at the volume's owner; a node's figures cover the volumes that"
+                    + " it owns. 'others' are flushes, trims and reservation changes."
         })
 final class TopCommand implements Callable<Integer> {
     private static final int INTERVAL_MAX = 30;
@@ -47,27 +47,27 @@ final class TopCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Connection connection;
 
-    @Option(names = "--once", description = "Measure once, print it, and end.")
+    @Option(names = "--once", description = "Measure once, print the result, and exit.")
     private boolean isOnce;
 
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
-            description = "How long is measured each time, 1 to 30; default ${DEFAULT-VALUE}.")
+            description = "Measurement interval in seconds, 1 to 30; default ${DEFAULT-VALUE}.")
     private int interval = 2;
 
     @Option(
             names = "--rows",
             paramLabel = "N",
-            description = "Show the N busiest volumes only; default ${DEFAULT-VALUE}.")
+            description = "Show only the N busiest volumes; default ${DEFAULT-VALUE}.")
     private int rows = 20;
 
     @Option(
             names = "--stages",
             description = {
-                "Show what the volumes' reads and writes wait for instead: the host's data, the way to"
-                        + " the owner, admission there, the way to the placement group, that group,"
-                        + " its device, and the other copies."
+                "Show read and write latency by stage instead: receiving the host's data,"
+                        + " forwarding to the owner, admission, the network to the placement"
+                        + " group, the group, its device, and the other replicas."
             })
     private boolean isByStage;
 

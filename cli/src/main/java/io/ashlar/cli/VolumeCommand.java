@@ -42,15 +42,14 @@ final class VolumeCommand {
             @Option(
                             names = "--block-size",
                             paramLabel = "512|4096",
-                            description = "Logical block: 512 (default) or 4096.")
+                            description = "Logical block size: 512 (default) or 4096.")
                     @Nullable Integer blockSize,
             @Option(
                             names = "--chunk-size",
                             paramLabel = "BYTES",
                             description = "Unit of placement in bytes; default 4194304.")
                     @Nullable Integer chunkSize,
-            @Option(names = "--any-host", description = "Let every host attach it.")
-                    boolean anyHost,
+            @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
             @Option(
                             names = "--lun",
                             paramLabel = "LUN",
@@ -59,17 +58,17 @@ final class VolumeCommand {
             @Option(
                             names = "--encrypted",
                             description =
-                                    "Encrypt what is stored of it, and of its clones; see 'ashlar"
-                                            + " key create'.")
+                                    "Encrypt the volume and its clones at rest; see 'ashlar key"
+                                            + " create'.")
                     boolean encrypted,
             @Option(
                             names = "--durability",
                             paramLabel = "sync|replicated",
                             description =
-                                    "When a write is acknowledged: sync (the default), when it is"
-                                            + " on the disks of all replicas; replicated, when all"
-                                            + " have it in memory, so that it is on the disks"
-                                            + " after the host's next flush.")
+                                    "When a write is acknowledged: sync (the default), once all"
+                                            + " replicas have fsynced it; replicated, once all"
+                                            + " have it in memory, to be fsynced at the host's"
+                                            + " next flush.")
                     @Nullable String durability) {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun goes with --any-host; or use 'ashlar volume map'");
@@ -101,16 +100,15 @@ final class VolumeCommand {
     @Command(
             name = "clone",
             description = {
-                "Create a volume that begins with what a snapshot has.",
-                "It can be written at once, and shares with the snapshot what neither overwrites."
+                "Create a volume as a clone of a snapshot.",
+                "The clone is writable immediately, and shares unmodified data with the snapshot."
             })
     void clone(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "VOLUME@SNAPSHOT", description = "What it begins with.")
+            @Parameters(paramLabel = "VOLUME@SNAPSHOT", description = "The snapshot to clone.")
                     SnapshotName which,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
-            @Option(names = "--any-host", description = "Let every host attach it.")
-                    boolean anyHost,
+            @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
             @Option(
                             names = "--lun",
                             paramLabel = "LUN",
@@ -119,7 +117,7 @@ final class VolumeCommand {
             @Option(
                             names = "--flatten",
                             description =
-                                    "Start a job, too, that copies what it shares; see 'ashlar"
+                                    "Also start a job that copies the shared data; see 'ashlar"
                                             + " volume flatten'.")
                     boolean flatten) {
         if (lun != null && !anyHost) {
@@ -141,9 +139,8 @@ final class VolumeCommand {
     @Command(
             name = "flatten",
             description = {
-                "Copy what a clone shares with a snapshot, so that it rests on nothing.",
-                "Hosts go on meanwhile. Snapshots that the clone has already still need what it"
-                        + " came from."
+                "Copy the data that a clone shares with a snapshot, to make it independent.",
+                "Hosts keep running. The clone's existing snapshots still depend on its source."
             })
     void flatten(
             @Mixin Connection connection,
@@ -162,7 +159,9 @@ final class VolumeCommand {
                             names = "--label",
                             paramLabel = "KEY[=VALUE]",
                             split = ",",
-                            description = "Only those with this label; with all, if several.")
+                            description =
+                                    "List only volumes with this label; if repeated, with all of"
+                                            + " them.")
                     @Nullable List<String> labels) {
         String filter =
                 labels == null || labels.isEmpty()
@@ -177,16 +176,16 @@ final class VolumeCommand {
     @Command(
             name = "show",
             description = {
-                "Show one volume, and how it lies on the nodes.",
-                "What it uses is told if it is summed up soon; --space waits for it, about a minute"
-                        + " for 10 TiB."
+                "Show one volume, and its placement on the nodes.",
+                "Used space is shown if it can be computed quickly; --space waits for it, about a"
+                        + " minute for 10 TiB."
             })
     void show(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(
                             names = "--space",
-                            description = "Sum up what it uses, however long that takes.")
+                            description = "Compute its used space, however long that takes.")
                     boolean space) {
         String path = PATH + ApiClient.segment(name);
         JsonNode json = connection.client().get(path);
@@ -199,9 +198,10 @@ final class VolumeCommand {
     @Command(
             name = "set",
             description = {
-                "Have a volume acknowledge only what is on stable storage, while hosts use it.",
-                "What it has acknowledged before is there, too, when this ends. There is no way back:"
-                        + " hosts would not know that they have to flush."
+                "Raise a volume's durability online, so that it acknowledges only writes that are"
+                        + " on stable storage.",
+                "When the command ends, earlier writes are on stable storage too. This cannot be"
+                        + " undone: hosts would not know that they must flush."
             })
     void set(
             @Mixin Connection connection,
@@ -210,7 +210,7 @@ final class VolumeCommand {
                             names = "--durability",
                             paramLabel = "sync",
                             required = true,
-                            description = "What it promises from now on.")
+                            description = "The new durability.")
                     String durability) {
         JsonNode json =
                 connection
@@ -225,9 +225,9 @@ final class VolumeCommand {
     @Command(
             name = "resize",
             description = {
-                "Make a volume larger, or smaller with --shrink; no I/O is interrupted.",
-                "Hosts are told, and see the new size when they rescan their paths. A volume that"
-                        + " has data beyond its new end is left as it is."
+                "Grow a volume, or shrink it with --shrink, without interrupting I/O.",
+                "Hosts are notified, and see the new size when they rescan their paths. A volume"
+                        + " that has data beyond the new end is left unchanged."
             })
     void resize(
             @Mixin Connection connection,
@@ -237,14 +237,14 @@ final class VolumeCommand {
             @Option(
                             names = "--shrink",
                             description =
-                                    "It may be smaller than now. Shrink file system and partitions"
-                                            + " before that.")
+                                    "Allow a smaller size. Shrink the file system and partitions"
+                                            + " first.")
                     boolean shrink,
             @Option(
                             names = "--discard-data",
                             description =
-                                    "With --shrink: do not look for data beyond the new end; it is"
-                                            + " gone then, save for snapshots.")
+                                    "With --shrink: do not check for data beyond the new end; it"
+                                            + " is lost, except in snapshots.")
                     boolean discardData,
             @Mixin Caution caution) {
         if (discardData && !shrink) {
@@ -277,9 +277,8 @@ final class VolumeCommand {
     @Command(
             name = "qos",
             description = {
-                "Limit how much hosts may ask of a volume; it holds at once, in place of former"
-                        + " limits.",
-                "Commands beyond the limits wait. 'ashlar volume show' tells the limits."
+                "Set a volume's QoS limits; they replace the previous limits immediately.",
+                "Commands beyond the limits are delayed. 'ashlar volume show' shows the limits."
             })
     void qos(
             @Mixin Connection connection,
@@ -291,15 +290,16 @@ final class VolumeCommand {
     @Command(
             name = "delete",
             description = {
-                "Delete a volume: no host sees it any more, and its data goes after a while.",
-                "Until then it is in the trash, and 'ashlar volume restore' brings it back; 'ashlar"
-                        + " cluster show' tells how long."
+                "Delete a volume: it is unmapped from all hosts, and its data is deleted after"
+                        + " the retention time.",
+                "Until then it is in the trash, and 'ashlar volume restore' restores it; 'ashlar"
+                        + " cluster show' shows the retention time."
             })
     void delete(
             @Mixin Connection connection,
             @Mixin Caution caution,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
-            @Option(names = "--now", description = "Delete its contents at once, for good.")
+            @Option(names = "--now", description = "Delete its data immediately and permanently.")
                     boolean now) {
         boolean isFinal = now || (caution.isTold() && !hasTrash(connection));
         caution.change(
@@ -341,8 +341,8 @@ final class VolumeCommand {
     @Command(
             name = "restore",
             description = {
-                "Bring a deleted volume back from the trash.",
-                "Hosts and groups to which it was mapped see it again where its LUN is still free."
+                "Restore a deleted volume from the trash.",
+                "Its mappings to hosts and groups are restored where the LUN is still free."
             })
     void restore(
             @Mixin Connection connection,
@@ -350,7 +350,7 @@ final class VolumeCommand {
             @Option(
                             names = "--as",
                             paramLabel = "NAME",
-                            description = "Another name, if its own is taken.")
+                            description = "A new name, if its own is taken.")
                     @Nullable String name) {
         JsonNode json =
                 connection
@@ -376,7 +376,7 @@ final class VolumeCommand {
 
     @Command(
             name = "purge",
-            description = "Delete a volume in the trash for good, before its time.")
+            description = "Permanently delete a volume in the trash, before it expires.")
     void purge(
             @Mixin Connection connection,
             @Mixin Caution caution,
@@ -390,10 +390,10 @@ final class VolumeCommand {
                 _ -> "volume " + volume + " is deleted for good\n");
     }
 
-    @Command(name = "rename", description = "Give a volume another name; hosts notice nothing.")
+    @Command(name = "rename", description = "Rename a volume; hosts are not affected.")
     void rename(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "NAME", description = "Its present name.") String name,
+            @Parameters(paramLabel = "NAME", description = "Its current name.") String name,
             @Parameters(paramLabel = "NEW", description = "Its new name.") String wanted) {
         JsonNode json =
                 connection
@@ -456,8 +456,9 @@ final class VolumeCommand {
     @Command(
             name = "clear-reservations",
             description = {
-                "Remove all registrations and the reservation of a volume, whoever holds it.",
-                "For hosts that are gone for good: others may write at once."
+                "Remove all registrations and the reservation of a volume, regardless of the"
+                        + " holder.",
+                "Use this for hosts that are permanently gone: others can write immediately."
             })
     void clearReservations(
             @Mixin Connection connection,
@@ -476,8 +477,8 @@ final class VolumeCommand {
     @Command(
             name = "clear-protection",
             description = {
-                "Let hosts write to a volume that one of them has write-protected.",
-                "For when that host is gone, or does not know any more that it did (SWP)."
+                "Clear write protection (SWP) that a host has set on a volume.",
+                "Use this if that host is gone, or no longer knows that it set the protection."
             })
     void clearProtection(
             @Mixin Connection connection,
@@ -497,13 +498,12 @@ final class VolumeCommand {
             name = "move",
             description = {
                 "Move the ownership of a volume to another node.",
-                "Hosts notice no error: commands are held until the new owner serves."
+                "Hosts see no errors: commands are held until the new owner serves I/O."
             })
     void move(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
-            @Parameters(paramLabel = "NODE", description = "The number of its new owner.")
-                    int node) {
+            @Parameters(paramLabel = "NODE", description = "The id of its new owner.") int node) {
         JsonNode json =
                 connection
                         .client()
@@ -524,13 +524,13 @@ final class VolumeCommand {
             name = "move-pool",
             description = {
                 "Move a volume with its data and snapshots to another pool.",
-                "Hosts go on meanwhile; at the end their commands are held for a moment. 'ashlar"
-                        + " job' shows, pauses and cancels it."
+                "Hosts keep running; their I/O is held briefly at the cutover. 'ashlar job'"
+                        + " shows, pauses and cancels the move."
             })
     void movePool(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
-            @Parameters(paramLabel = "POOL", description = "Where it is to lie.") String pool) {
+            @Parameters(paramLabel = "POOL", description = "The destination pool.") String pool) {
         JobCommand.start(
                 connection, new ClusterSchemas.StartJob("MOVE_POOL", null, name, null, pool));
     }
@@ -538,9 +538,9 @@ final class VolumeCommand {
     @Command(
             name = "fence-proof",
             description = {
-                "Show the last fence certificates of a volume: changes of its owner and of hosts'"
+                "Show a volume's recent fence certificates: changes of its owner and of hosts'"
                         + " paths.",
-                "Nodes keep them in memory; what was before a restart is in the nodes' logs."
+                "Nodes keep them in memory; those from before a restart are in the nodes' logs."
             })
     void fenceProof(
             @Mixin Connection connection,
@@ -552,7 +552,7 @@ final class VolumeCommand {
 
     @Command(
             name = "map",
-            description = "Show a volume to a host, to all hosts of a group, or to every host.")
+            description = "Map a volume to a host, to a host group, or to every host.")
     void map(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
@@ -593,9 +593,7 @@ final class VolumeCommand {
 
     @Command(
             name = "unmap",
-            description =
-                    "Take a volume away from a host, from the hosts of a group, or from every"
-                            + " host.")
+            description = "Unmap a volume from a host, from a host group, or from every host.")
     void unmap(
             @Mixin Connection connection,
             @Mixin Caution caution,

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "dev",
         description = {
             "Start a development cluster on this machine, with a volume 'demo' to attach.",
-            "It runs until Ctrl-C; a restart finds the old data."
+            "It runs until Ctrl-C, and keeps its data across restarts."
         })
 public final class DevCommand implements Runnable {
     private static final String UNCOMPRESSED = "none";
@@ -49,7 +49,7 @@ public final class DevCommand implements Runnable {
             names = "--dir",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
-            description = "Where its data lies; default: ${DEFAULT-VALUE}.")
+            description = "Its data directory; default: ${DEFAULT-VALUE}.")
     private Path directory = DIRECTORY_DEFAULT;
 
     @Option(names = "--detach", description = "Return when it is healthy, and leave it running.")
@@ -65,9 +65,9 @@ public final class DevCommand implements Runnable {
             names = "--address",
             paramLabel = "ADDRESS",
             description =
-                    "Of the first node, the others follow: a loopback address, or one of"
-                            + " 198.51.100.0/24 and 203.0.113.0/24 in a network namespace;"
-                            + " default: ${DEFAULT-VALUE}.")
+                    "The first node's address; the others get consecutive ones. A loopback"
+                            + " address, or one in 198.51.100.0/24 or 203.0.113.0/24 in a network"
+                            + " namespace; default: ${DEFAULT-VALUE}.")
     private String address = DevSettings.ADDRESS_DEFAULT;
 
     @Option(
@@ -89,31 +89,31 @@ public final class DevCommand implements Runnable {
             names = "--jvm-option",
             paramLabel = "OPTION",
             scope = ScopeType.INHERIT,
-            description = "One more option for each node's JVM; may be repeated.")
+            description = "An additional option for each node's JVM; may be repeated.")
     private List<String> jvmOptions = new ArrayList<>();
 
     @Option(
             names = "--devices",
             paramLabel = "N",
-            description = "Of each node, 1 to 8; default: ${DEFAULT-VALUE}.")
+            description = "Devices per node, 1 to 8; default: ${DEFAULT-VALUE}.")
     private int devices = 1;
 
     @Option(
             names = "--device-size",
             paramLabel = "SIZE",
-            description = "Most that a device may take, such as 1GiB; default: no limit.")
+            description = "Maximum size of each device, for example 1GiB; default: no limit.")
     private String deviceSize = "";
 
     @Option(
             names = "--compression",
             paramLabel = "lz4|none",
-            description = "Of the pool 'default' when the cluster is made.")
+            description = "Compression of the pool 'default' when the cluster is created.")
     private String compression = "none";
 
     @Option(
             names = "--volume-size",
             paramLabel = "SIZE",
-            description = "Of 'demo'; default: ${DEFAULT-VALUE}.")
+            description = "Size of the volume 'demo'; default: ${DEFAULT-VALUE}.")
     private String volumeSize = "1GiB";
 
     @Option(
@@ -262,7 +262,7 @@ public final class DevCommand implements Runnable {
         }
     }
 
-    @Command(name = "stop", description = "End all nodes.")
+    @Command(name = "stop", description = "Stop all nodes.")
     void stop() {
         DevCluster cluster = DevCluster.existing(directory);
         cluster.stop();
@@ -292,16 +292,16 @@ public final class DevCommand implements Runnable {
         }
     }
 
-    @Command(name = "kill-node", description = "End a node with SIGKILL.")
-    void killNode(@Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+    @Command(name = "kill-node", description = "Kill a node with SIGKILL.")
+    void killNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         DevNode node = running(number);
         node.signal("KILL");
         node.awaitEnd(timeoutSeconds);
         say("node " + number + " is killed");
     }
 
-    @Command(name = "stop-node", description = "End a node cleanly.")
-    void stopNode(@Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+    @Command(name = "stop-node", description = "Shut a node down gracefully.")
+    void stopNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         DevNode node = running(number);
         node.signal("TERM");
         if (!node.awaitEnd(timeoutSeconds)) {
@@ -310,8 +310,8 @@ public final class DevCommand implements Runnable {
         say("node " + number + " is stopped");
     }
 
-    @Command(name = "start-node", description = "Start a node that does not run.")
-    void startNode(@Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+    @Command(name = "start-node", description = "Start a stopped node.")
+    void startNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         DevCluster cluster = DevCluster.existing(directory);
         DevNode node = cluster.node(number);
         if (node.process().isPresent()) {
@@ -328,7 +328,7 @@ public final class DevCommand implements Runnable {
 
     @Command(
             name = "add-node",
-            description = "Add a node, without a vote; it gets its share of everything.")
+            description = "Add a non-voting node; it gets its share of the data and the load.")
     void addNode() {
         int number;
         try {
@@ -344,10 +344,10 @@ public final class DevCommand implements Runnable {
 
     @Command(
             name = "wipe-node",
-            description = "Lose the data of a node that does not run, as if its disk was gone.")
+            description = "Delete a stopped node's data, as if its disk were lost.")
     void wipeNode(
             @Mixin Caution caution,
-            @Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+            @Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         DevNode node = DevCluster.existing(directory).node(number);
         if (node.process().isPresent()) {
             throw CliException.failed("node " + number + " runs; stop or kill it first");
@@ -366,14 +366,14 @@ public final class DevCommand implements Runnable {
         say("node " + number + " has lost its data; 'ashlar dev start-node' has it rebuilt");
     }
 
-    @Command(name = "pause-node", description = "Stop a node in its tracks with SIGSTOP.")
-    void pauseNode(@Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+    @Command(name = "pause-node", description = "Pause a node with SIGSTOP.")
+    void pauseNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         running(number).signal("STOP");
         say("node " + number + " is paused");
     }
 
-    @Command(name = "resume-node", description = "Let a paused node go on.")
-    void resumeNode(@Parameters(paramLabel = "NODE", description = "Its number.") int number) {
+    @Command(name = "resume-node", description = "Resume a paused node.")
+    void resumeNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         running(number).signal("CONT");
         say("node " + number + " goes on");
     }
@@ -381,20 +381,22 @@ public final class DevCommand implements Runnable {
     @Command(
             name = "load",
             description = {
-                "Write and read as a host does, over iSCSI, and tell how fast that was.",
-                "That is done on a volume of its own, which is gone afterwards."
+                "Run a write and read benchmark over iSCSI, as a host would.",
+                "It uses a temporary volume, which is deleted afterwards."
             })
     void load(
             @Option(
                             names = "--seconds",
                             paramLabel = "N",
-                            description = "For each kind of load; default: ${DEFAULT-VALUE}.",
+                            description = "Duration of each workload; default: ${DEFAULT-VALUE}.",
                             defaultValue = "3")
                     int seconds,
             @Option(
                             names = "--node",
                             paramLabel = "NODE",
-                            description = "The one to own the volume; by default the cluster says.")
+                            description =
+                                    "The node that owns the volume; by default the cluster"
+                                            + " chooses.")
                     @Nullable Integer number) {
         if (seconds < 1 || seconds > LOAD_SECONDS_MAX) {
             throw usage("--seconds " + seconds + ": give 1 to " + LOAD_SECONDS_MAX);

@@ -5,12 +5,13 @@
 openapi: 3.1.0
 info:
   title: Ashlar
-  summary: Administration of a cluster of Ashlar, a replicated block store.
+  summary: Administration API of Ashlar, a replicated block store.
   description: >-
-    Every node answers alike. Paths carry the version of the interface. Within it fields and
-    operations are added, never renamed or given another meaning, and the second number of this
-    document's version rises; ignore fields that you do not know. Requests with fields or query
-    parameters that the node does not know are refused. HEAD answers as GET does, without the body.
+    Every node serves the same API. Paths include the API version. Within a version, fields and
+    operations may be added, but are never renamed or given another meaning, and the minor version
+    of this document increases; ignore unknown fields. Changes with unknown fields or query
+    parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
+    body.
   version: 1.1.0
   license:
     name: Apache License 2.0
@@ -19,13 +20,13 @@ servers:
   - url: http://127.0.0.1:7480
     description: A node of a development cluster
 tags:
-  - {name: cluster, description: The cluster as a whole}
-  - {name: nodes, description: Nodes and their devices}
+  - {name: cluster, description: Cluster}
+  - {name: nodes, description: Nodes and devices}
   - {name: pools, description: Pools and placement groups}
-  - {name: jobs, description: Work that takes long}
+  - {name: jobs, description: Jobs and scrubs}
   - {name: volumes, description: Volumes}
   - {name: snapshots, description: Snapshots and clones}
-  - {name: hosts, description: 'Hosts, host groups and what they see'}
+  - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
 
 paths:
@@ -35,7 +36,7 @@ paths:
       tags: [cluster]
       summary: This document.
       description: >-
-        `info.version` rises with what is added.
+        `info.version` increases when something is added.
       x-ashlar-verbs: []
       responses:
         '200':
@@ -45,10 +46,10 @@ paths:
     get:
       operationId: showStatus
       tags: [cluster]
-      summary: The cluster at a glance, also without a leader.
+      summary: Cluster status; also available without a Raft leader.
       description: >-
-        Answered from this node's own view; `inTouch` tells whether it hears of a leader.
-        `warnings` are what an operator should look after.
+        Served from this node's own view; `inTouch` says whether it is in contact with a leader.
+        `warnings` lists problems that need an operator's attention.
       x-ashlar-verbs: [status]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
@@ -57,47 +58,49 @@ paths:
     get:
       operationId: showLocal
       tags: [nodes]
-      summary: What this node says of itself. For the other nodes.
+      summary: This node's own status. For use by other nodes.
       x-ashlar-verbs: []
       responses:
-        '200': {description: The node that was asked, content: {application/json: {schema: {$ref: '#/components/schemas/Local'}}}}
+        '200': {description: The responding node, content: {application/json: {schema: {$ref: '#/components/schemas/Local'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/capacity:
     get:
       operationId: showCapacity
       tags: [cluster]
-      summary: What there is room for, per pool and failure domain, and until when.
+      summary: Capacity per pool and failure domain, with a forecast.
       description: >-
-        What is left of a pool is what hosts could still write to it until the first of its
-        nodes is full. `filling` tells when that is at the present growth. Nodes keep a
-        sample a minute at first, and one an hour later, for three weeks; with fewer than
-        ten it tells nothing.
+        A pool's free space is what hosts could still write to it before the first of its nodes is
+        full. `filling` estimates when that happens at the current growth rate. Nodes keep one
+        sample per minute at first, and later one per hour, for three weeks; a forecast needs at
+        least ten samples.
       x-ashlar-verbs: [capacity]
-      parameters: [{name: lose, in: query, description: A node; what losing it would leave, schema: {type: integer}}]
+      parameters: [{name: lose, in: query, description: A node whose loss to simulate, schema: {type: integer}}]
       responses:
-        '200': {description: Room, content: {application/json: {schema: {$ref: '#/components/schemas/Capacity'}}}}
+        '200': {description: The capacity, content: {application/json: {schema: {$ref: '#/components/schemas/Capacity'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/capacity:
     get:
       operationId: showLocalCapacity
       tags: [nodes]
-      summary: How this node's devices fill. For the other nodes.
+      summary: Usage and growth of this node's devices. For use by other nodes.
       x-ashlar-verbs: []
       responses:
-        '200': {description: Room on this node, content: {application/json: {schema: {$ref: '#/components/schemas/LocalCapacity'}}}}
+        '200': {description: This node's capacity, content: {application/json: {schema: {$ref: '#/components/schemas/LocalCapacity'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/audit:
     get:
       operationId: listAudit
       tags: [cluster]
-      summary: Who changed what, and when; the newest entries, the oldest of them first.
+      summary: >-
+        The audit log: who changed what, and when. Returns the newest entries, in chronological
+        order.
       description: >-
-        The cluster keeps 4096 entries. Each node's log has its own older ones, and what was
-        refused. There are no accounts: `user` is what the caller said in the header
-        `Ashlar-User`, and `address` is where the request came from, or `cluster` for a
-        volume that had its time in the trash.
+        The cluster keeps 4096 entries. Each node's log has that node's older entries, and refused
+        requests. There are no user accounts: `user` is the value of the caller's `Ashlar-User`
+        header, and `address` is the source of the request, or `cluster` for a volume that expired
+        from the trash.
       x-ashlar-verbs: [audit]
-      parameters: [{name: limit, in: query, description: Most entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 4096}}]
+      parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 4096}}]
       responses:
         '200': {description: Entries, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Audit'}}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -115,7 +118,7 @@ paths:
     get:
       operationId: listNodes
       tags: [nodes]
-      summary: All nodes, by number.
+      summary: All nodes, ordered by id.
       x-ashlar-verbs: [node list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -135,13 +138,14 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeNode
       tags: [nodes]
-      summary: Forget a node that is empty and has been stopped. A voter gives its vote to another.
+      summary: Remove an empty, stopped node. A voter's vote moves to another node.
       description: >-
-        Refused (`in_use`) while it holds placement groups, owns volumes, or runs. If there is nobody to take its vote, it is refused, too.
-        Before it may join again its directories must be emptied.
+        Refused (`in_use`) while the node holds placement groups, owns volumes, or is running. Also
+        refused if no node can take over its vote. Its directories must be emptied before it can
+        rejoin.
       x-ashlar-verbs: [node remove]
       responses:
-        '204': {description: It is forgotten}
+        '204': {description: The node is removed}
         default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/state:
     parameters: [{$ref: '#/components/parameters/Node'}]
@@ -149,15 +153,15 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setNodeState
       tags: [nodes]
-      summary: Cordon or drain a node, or end either.
+      summary: Cordon, drain or reactivate a node.
       description: >-
-        `CORDONED`: nothing new is put on the node. `DRAINING`: the same, and its replicas,
-        leads and volumes move to other nodes, as a job. `ACTIVE` ends either, and cancels
-        the job.
+        `CORDONED`: nothing new is placed on the node. `DRAINING`: the same, and a job moves its
+        replicas, primaries and volumes to other nodes. `ACTIVE` ends either state, and cancels the
+        job.
       x-ashlar-verbs: [node cordon, node drain, node uncordon]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeState'}}}}
       responses:
-        '200': {description: The node as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
+        '200': {description: The updated node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/replace:
     parameters: [{$ref: '#/components/parameters/Node'}]
@@ -165,14 +169,14 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: replaceNode
       tags: [nodes]
-      summary: Drain a node and have another take its place and its vote.
+      summary: Drain a node, and move its replicas and its vote to a replacement.
       description: >-
-        The other node takes its place replica for replica, where the failure domains
-        permit. To set the node's state ends it.
+        The replacement takes over replica for replica, where the failure domains permit. Setting
+        the node's state cancels the replacement.
       x-ashlar-verbs: [node replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceNode'}}}}
       responses:
-        '200': {description: The node that goes, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
+        '200': {description: The node being replaced, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/settings:
     parameters: [{$ref: '#/components/parameters/Node'}]
@@ -182,31 +186,30 @@ paths:
       tags: [nodes]
       summary: Set a node's weight or failure domain.
       description: >-
-        `weight` is the node's share of the replicas in proportion to the others'; 0 stands
-        for the capacity of its devices in GiB, which is where every node begins. An empty
-        `failureDomain` stands for the one of the node's configuration. Replicas then move,
-        as few as will do.
+        `weight` is the node's share of the replicas, relative to other nodes' weights; 0, the
+        initial value, means the capacity of its devices in GiB. An empty `failureDomain` means the
+        one in the node's configuration. As few replicas as possible then move.
       x-ashlar-verbs: [node set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeSettings'}}}}
       responses:
-        '200': {description: The node as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
+        '200': {description: The updated node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/devices/{device}/replace:
     parameters:
       - {$ref: '#/components/parameters/Node'}
-      - {name: device, in: path, required: true, description: Id of the device that has failed, schema: {type: string, format: uuid}}
+      - {name: device, in: path, required: true, description: Id of the failed device, schema: {type: string, format: uuid}}
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: replaceDevice
       tags: [nodes]
-      summary: Put a new device in the place of one that has failed.
+      summary: Replace a failed device with a new one.
       description: >-
-        What is in its directory is set aside in it, as `aside-DEVICE`. Refused for the only
-        newest copy of a placement group unless forced.
+        The contents of its directory are moved to the subdirectory `aside-DEVICE`. Unless forced,
+        this is refused if the device holds the only up-to-date replica of a placement group.
       x-ashlar-verbs: [device replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceDevice'}}}}
       responses:
-        '204': {description: It would be replaced (with dryRun)}
+        '204': {description: The device would be replaced (with dryRun)}
         '200': {description: Both devices, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceReplaced'}}}}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -226,7 +229,7 @@ paths:
       tags: [pools]
       summary: Create a pool with its placement groups.
       description: >-
-        All but `compression` stays as it is created.
+        Only `compression` can be changed later.
       x-ashlar-verbs: [pool create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreatePool'}}}}
       responses:
@@ -246,12 +249,12 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deletePool
       tags: [pools]
-      summary: Delete a pool in which no volume lies, the trash included.
+      summary: Delete a pool that has no volumes, including those in the trash.
       description: >-
-        409 names the first volume that lies there. The last pool stays.
+        409 names the first volume in the pool. The last pool cannot be deleted.
       x-ashlar-verbs: [pool delete]
       responses:
-        '204': {description: It is deleted}
+        '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
   /v1/pools/{pool}/settings:
     parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
@@ -259,14 +262,13 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPool
       tags: [pools]
-      summary: Set whether a pool compresses what is written from now on.
+      summary: Set a pool's compression for future writes.
       description: >-
-        What is there stays as it is, and is read either way. Encrypted volumes do not
-        shrink.
+        Existing data is not rewritten, and stays readable. Encrypted volumes do not compress.
       x-ashlar-verbs: [pool set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PoolSettings'}}}}
       responses:
-        '200': {description: The pool as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
+        '200': {description: The updated pool, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/pools/{pool}/qos:
     parameters: [{name: pool, in: path, required: true, description: Name of a pool, schema: {type: string}}]
@@ -274,7 +276,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitPool
       tags: [pools]
-      summary: Limit what hosts may ask of all volumes of a pool together.
+      summary: Set QoS limits that all volumes of a pool share.
       x-ashlar-verbs: [pool qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
       responses:
@@ -284,10 +286,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freePool
       tags: [pools]
-      summary: Take the limits of a pool away.
+      summary: Remove a pool's QoS limits.
       x-ashlar-verbs: [pool qos]
       responses:
-        '204': {description: Nothing is limited}
+        '204': {description: The limits are removed}
         default: {$ref: '#/components/responses/Failure'}
   /v1/placement-groups:
     get:
@@ -302,15 +304,15 @@ paths:
   /v1/placement-groups/{group}/digest:
     parameters:
       - {name: group, in: path, required: true, description: 'POOL.INDEX, for example 1.0', schema: {type: string}}
-      - {name: after, in: query, description: Where to go on; what next said, schema: {type: string}}
-      - {name: limit, in: query, description: Most chunks of a page, schema: {type: integer, minimum: 1, maximum: 4096}}
-      - {name: blocks, in: query, description: 'Whether to count the blocks that are stored, which takes about as long again', schema: {type: boolean}}
+      - {name: after, in: query, description: Page cursor; the value of next in the previous page, schema: {type: string}}
+      - {name: limit, in: query, description: Maximum number of chunks per page, schema: {type: integer, minimum: 1, maximum: 4096}}
+      - {name: blocks, in: query, description: 'Whether to count stored blocks, which takes about twice as long', schema: {type: boolean}}
     get:
       operationId: digestPlacementGroup
       tags: [pools]
-      summary: This node's own digests of a group's chunks, to compare replicas by.
+      summary: Digests of this node's replica of a group's chunks, for comparing replicas.
       description: >-
-        Chunks that read as zeros are left out. Meant for a group without writes in flight.
+        Chunks that read as zeros are omitted. Intended for a group without writes in flight.
       x-ashlar-verbs: []
       responses:
         '200': {description: A page of digests, content: {application/json: {schema: {$ref: '#/components/schemas/Digests'}}}}
@@ -320,11 +322,11 @@ paths:
     get:
       operationId: showScrubs
       tags: [jobs]
-      summary: What scrubs do and have found, as far as the nodes answer.
+      summary: Scrub progress and findings, from the nodes that respond.
       description: >-
-        Counted since the nodes were started. `unrecoverable` are parts of volumes of which
-        no copy is intact. `scrubbed` tells for each group how many seconds ago a light and
-        a deep pass of it ended, as far as the process that leads it knows.
+        Counters start when a node starts. `unrecoverable` lists volume ranges without an intact
+        replica. `scrubbed` gives, for each group, the seconds since its last light and deep scrub
+        ended, as far as its primary's process knows.
       x-ashlar-verbs: [scrub status]
       responses:
         '200': {description: Scrubs by node, content: {application/json: {schema: {$ref: '#/components/schemas/ScrubState'}}}}
@@ -333,14 +335,14 @@ paths:
     get:
       operationId: listJobs
       tags: [jobs]
-      summary: All open jobs, and the last that ended.
+      summary: All open jobs, and recently ended ones.
       description: >-
-        A job is a part of the replicated state, so it outlives any node. The last 256 that
-        ended are kept.
+        Jobs are part of the replicated state, so they survive any node's failure. The last 256
+        ended jobs are kept.
       x-ashlar-verbs: [job list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
-        '200': {description: 'Jobs, the oldest first', content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Job'}}}}}
+        '200': {description: 'Jobs, oldest first', content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Job'}}}}}
         default: {$ref: '#/components/responses/Failure'}
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
@@ -348,11 +350,10 @@ paths:
       tags: [jobs]
       summary: Start a job.
       description: >-
-        `REBUILD` is for a node that is silent. `FLATTEN` gives a volume a copy of its own
-        of all that shows through it from snapshots below. `MOVE_POOL` brings a volume to
-        another pool; its total grows with each round of copying. Refused (`exists`) while
-        one like it is open. Rebuilds and rebalances also begin by themselves, as the
-        cluster's settings say.
+        `REBUILD` is for a node that is down. `FLATTEN` gives a volume its own copy of all data that
+        it shares with underlying snapshots. `MOVE_POOL` moves a volume to another pool; its total
+        grows with each round of copying. Refused (`exists`) while an equivalent job is open.
+        Rebuilds and rebalances also start automatically, according to the cluster's settings.
       x-ashlar-verbs: [rebalance, scrub start, node rebuild, volume flatten, volume move-pool]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/StartJob'}}}}
       responses:
@@ -365,8 +366,8 @@ paths:
       tags: [jobs]
       summary: One job.
       description: >-
-        `done` of `total` `unit`s; the total may grow. Times are those of the node that
-        `startedBy` and `endedBy` name.
+        Progress is `done` of `total` `unit`s; the total may grow. Times are from the clocks of the
+        nodes in `startedBy` and `endedBy`.
       x-ashlar-verbs: [job show]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -377,10 +378,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: pauseJob
       tags: [jobs]
-      summary: Have a job begin nothing new.
+      summary: Pause a job, so that it starts no new work.
       description: >-
-        Copies that are under way end, and a scrub stops at the next piece. Refused
-        (`stale`) when the job has ended.
+        Copies in progress complete, and a scrub stops at the next range. Refused (`stale`) if the
+        job has ended.
       x-ashlar-verbs: [job pause]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -391,7 +392,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: resumeJob
       tags: [jobs]
-      summary: Let a paused job go on.
+      summary: Resume a paused job.
       x-ashlar-verbs: [job resume]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -402,11 +403,11 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelJob
       tags: [jobs]
-      summary: End a job; what it has done stays.
+      summary: Cancel a job; completed work is not undone.
       description: >-
-        A cancelled drain makes its node active again. A cancelled rebuild does not begin
-        again by itself for the same process of the node, nor a rebalance while nodes and
-        pools are the same.
+        Cancelling a drain makes its node active again. A cancelled rebuild does not restart
+        automatically for the same process of the node, nor a cancelled rebalance while nodes and
+        pools are unchanged.
       x-ashlar-verbs: [job cancel]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -416,7 +417,7 @@ paths:
     get:
       operationId: showSettings
       tags: [cluster]
-      summary: Settings of the whole cluster.
+      summary: Cluster-wide settings.
       x-ashlar-verbs: [cluster show, volume delete]
       responses:
         '200': {description: All settings, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
@@ -425,12 +426,11 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSettings
       tags: [cluster]
-      summary: Change the settings that are named; they hold at once.
+      summary: Change the given settings, with immediate effect.
       description: >-
-        At first `awaySeconds` is 600, `movesPerNode` 8, `rebalance` true, `trashSeconds` a
-        week, and `explicitAlua` false. A node copies to others at `copyBytesPerSecondMin`
-        (2 MiB) while hosts keep it busy, and at up to `copyBytesPerSecondMax` (4 GiB) while
-        they do not.
+        By default `awaySeconds` is 600, `movesPerNode` 8, `rebalance` true, `trashSeconds` a week,
+        and `explicitAlua` false. A node copies to others at `copyBytesPerSecondMin` (2 MiB) while
+        it is busy with host I/O, and otherwise at up to `copyBytesPerSecondMax` (4 GiB).
       x-ashlar-verbs: [cluster set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
       responses:
@@ -441,9 +441,9 @@ paths:
     get:
       operationId: listVolumes
       tags: [volumes]
-      summary: All volumes that are in use.
+      summary: All volumes, except those in the trash.
       x-ashlar-verbs: [volume list]
-      parameters: [{name: label, in: query, description: 'Only those with these labels: KEY or KEY=VALUE, separated by commas', schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      parameters: [{name: label, in: query, description: 'Filter by labels: KEY or KEY=VALUE, separated by commas', schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Volume'}}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -464,10 +464,10 @@ paths:
     get:
       operationId: showVolume
       tags: [volumes]
-      summary: One volume, and how it lies on the nodes.
+      summary: One volume, with its placement on the nodes.
       description: >-
-        `refused` counts since the nodes that answer were started. `reservations` is there
-        if hosts ever registered.
+        `refused` counts from the start of the responding nodes. `reservations` is present if a host
+        has ever registered.
       x-ashlar-verbs: [volume show, volume export, volume import, volume delete]
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
@@ -476,30 +476,30 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: resizeVolume
       tags: [volumes]
-      summary: Make a volume larger, without a pause; or smaller, if that is asked for and it has no data there.
+      summary: Grow a volume online or, on request, shrink it if it has no data beyond the new end.
       description: >-
-        What is new reads as zeros. Hosts are told by a unit attention (2A/09) on every
-        path, and use the new size when they have looked at all of theirs. A smaller size is
-        refused (`invalid`) unless `shrink` is set. Then the volume shrinks if it has no
-        data beyond the new end (else `holds_data`, `too_much` to look through, or `written`
-        meanwhile), or in any case with `discardData`. It keeps its size if the client closes
-        its connection before the change is submitted (`client_gone`).
+        New space reads as zeros. Hosts get a unit attention (2A/09) on every path, and use the new
+        size once they have rescanned all their paths. A smaller size is refused (`invalid`) unless
+        `shrink` is set. The volume then shrinks if it has no data beyond the new end (otherwise
+        `holds_data`, `too_much` to scan, or `written` meanwhile), or unconditionally with
+        `discardData`. It keeps its size if the client closes its connection before the change is
+        submitted (`client_gone`).
       x-ashlar-verbs: [volume resize]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ResizeVolume'}}}}
       responses:
-        '200': {description: The volume as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
+        '200': {description: The updated volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Not by way of the trash, schema: {type: boolean}}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}]
       operationId: deleteVolume
       tags: [volumes]
-      summary: Put a volume into the trash, where no host sees it; with now, delete it at once.
+      summary: Move a volume to the trash, where no host sees it; with now, delete it immediately.
       description: >-
-        Its mappings go, its data stays. If the cluster keeps no trash it is deleted at
-        once, too. Refused while it has protected snapshots.
+        Its mappings are removed, and its data is kept. If the trash is disabled, the volume is also
+        deleted immediately. Refused while it has protected snapshots.
       x-ashlar-verbs: [volume delete]
       responses:
-        '204': {description: It is deleted}
+        '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/settings:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -507,15 +507,14 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setVolume
       tags: [volumes]
-      summary: Have a volume promise more than when it was made, while hosts use it.
+      summary: Raise a volume's durability, online.
       description: >-
-        From the answer on all that the volume has acknowledged is on stable storage, and so
-        is what comes. There is no way back to `replicated`, since hosts would not know that
-        they have to flush.
+        From the response on, all acknowledged writes, past and future, are on stable storage. The
+        volume cannot return to `replicated`, because hosts would not know that they must flush.
       x-ashlar-verbs: [volume set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeSettings'}}}}
       responses:
-        '200': {description: The volume as it is then, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
+        '200': {description: The updated volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/name:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -523,7 +522,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: renameVolume
       tags: [volumes]
-      summary: Give a volume another name; hosts notice nothing.
+      summary: Rename a volume; hosts are not affected.
       x-ashlar-verbs: [volume rename]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RenameVolume'}}}}
       responses:
@@ -535,9 +534,9 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: labelVolume
       tags: [volumes]
-      summary: Set labels of a volume, and remove others.
+      summary: Set and remove a volume's labels.
       description: >-
-        A volume has 32 labels at most.
+        A volume can have at most 32 labels.
       x-ashlar-verbs: [volume label]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LabelVolume'}}}}
       responses:
@@ -547,11 +546,11 @@ paths:
     get:
       operationId: listTrash
       tags: [volumes]
-      summary: Volumes that were deleted and can be restored.
+      summary: Deleted volumes that can be restored.
       description: >-
-        Names are free again, so several may have the same one here. Each volume has the
-        time that was set when it was deleted; the leading node counts it, whatever wall
-        clocks say.
+        Deleting a volume frees its name, so several may have the same name here. Each keeps the
+        retention time that was set when it was deleted; the Raft leader measures it independently
+        of wall clocks.
       x-ashlar-verbs: [volume trash]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -563,10 +562,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: purgeVolume
       tags: [volumes]
-      summary: Delete a volume in the trash for good.
+      summary: Permanently delete a volume in the trash.
       x-ashlar-verbs: [volume purge]
       responses:
-        '204': {description: It is deleted}
+        '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
   /v1/trash/{volume}/restore:
     parameters: [{$ref: '#/components/parameters/TrashedVolume'}]
@@ -574,10 +573,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: restoreVolume
       tags: [volumes]
-      summary: Take a volume out of the trash.
+      summary: Restore a volume from the trash.
       description: >-
-        Who saw it, every host, hosts or groups, sees it again under the same LUN where that
-        is free. Other mappings are to be made anew; so are all, if there were more than
+        Its mappings (to any host, to hosts or to groups) are restored with the same LUN, where that
+        is free. Other mappings must be recreated; so must all of them, if there were more than
         1024.
       x-ashlar-verbs: [volume restore]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RestoreVolume'}}}}
@@ -590,12 +589,12 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearReservations
       tags: [volumes]
-      summary: Remove all registrations and the reservation, whoever holds it.
+      summary: Remove all registrations and the reservation, regardless of the holder.
       description: >-
-        Registrants are told by a unit attention (2A/03).
+        Registrants get a unit attention (2A/03).
       x-ashlar-verbs: [volume clear-reservations]
       responses:
-        '204': {description: Nothing is reserved}
+        '204': {description: The reservations are cleared}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/write-protection:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -603,10 +602,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: clearWriteProtection
       tags: [volumes]
-      summary: Let hosts write to a volume that one of them has write-protected.
+      summary: Clear write protection that a host has set on a volume.
       description: >-
-        `writeProtectedBy` of the volume names the initiator port that did it (SWP of SCSI's
-        control mode page). All hosts are told by a unit attention (2A/01).
+        The volume's `writeProtectedBy` names the initiator port that set it (SWP in the SCSI
+        control mode page). All hosts get a unit attention (2A/01).
       x-ashlar-verbs: [volume clear-protection]
       responses:
         '204': {description: Hosts can write}
@@ -617,9 +616,9 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToEveryHost
       tags: [hosts]
-      summary: Show a volume to every host, known or not.
+      summary: Map a volume to every host, known or not.
       description: >-
-        It must be mapped to no host by itself.
+        It must not be mapped to any individual host.
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -629,10 +628,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromEveryHost
       tags: [hosts]
-      summary: Take a volume away from every host; then it can be mapped to some.
+      summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
       x-ashlar-verbs: [volume unmap]
       responses:
-        '204': {description: No host sees it}
+        '204': {description: No host sees the volume}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/move:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -640,56 +639,57 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}]
       operationId: moveVolume
       tags: [volumes]
-      summary: Move the ownership of a volume without an error for any host.
+      summary: Move a volume's ownership to another node, without I/O errors for hosts.
       description: >-
-        Answers when the new owner serves. What keeps the volume from moving has a code,
-        with status 409: `already_owner`, `move_in_progress`, `not_active` (cordoned),
-        `node_silent`, `not_ready`, `not_drained`, `rejected`, `given_up`, `overtaken`. In
-        each case the volume has an owner that serves it.
+        Responds when the new owner serves I/O. A failed move has status 409 and one of these codes:
+        `already_owner`, `move_in_progress`, `not_active` (cordoned), `node_silent`, `not_ready`,
+        `not_drained`, `rejected`, `given_up`, `overtaken`. In every case the volume still has an
+        owner that serves it.
       x-ashlar-verbs: [volume move]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MoveVolume'}}}}
       responses:
-        '200': {description: The new owner serves, content: {application/json: {schema: {$ref: '#/components/schemas/Moved'}}}}
+        '200': {description: The new owner serves I/O, content: {application/json: {schema: {$ref: '#/components/schemas/Moved'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/space:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showUsedSpace
       tags: [volumes]
-      summary: 'How much of a volume is not free, in a part of it; one copy counted, and what it shares with snapshots and clones. Nothing is read for it.'
+      summary: >-
+        Allocated space in one range of a volume. Counts one replica, and includes data shared with
+        snapshots and clones. No data is read.
       description: >-
-        Where there has never been a snapshot, a chunk counts whole.
+        Where there has never been a snapshot, chunks count in full.
       x-ashlar-verbs: [volume show]
-      parameters: [{name: offset, in: query, description: 'Where to begin, in bytes: 0, then what next said', schema: {type: integer, format: int64, minimum: 0}}]
+      parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
-        '200': {description: One part, content: {application/json: {schema: {$ref: '#/components/schemas/SpacePart'}}}}
+        '200': {description: One range, content: {application/json: {schema: {$ref: '#/components/schemas/SpacePart'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/fence-proof:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     get:
       operationId: showFenceProof
       tags: [volumes]
-      summary: Fence certificates of a volume, as far as nodes remember them.
+      summary: A volume's fence certificates, as far as nodes still have them.
       description: >-
         `ownerChanges` have a `cause` (`REQUESTED`, `IMPLICIT`, `FAILOVER`, `GIVEN_UP`), the
-        processes, what was drained and held, the time of each step in milliseconds after
-        `began`, and the `confirmations` of the placement groups; `ingressSwitches` are
-        those of hosts. A node keeps the last 16 of each kind for a volume, 1024 in all, in
-        memory; its log keeps them longer. Steps of the former owner are as late as one
-        message took.
+        processes involved, what was drained and held, the time of each step in milliseconds after
+        `began`, and the placement groups' `confirmations`; `ingressSwitches` are hosts' path
+        switches. A node keeps the last 16 of each kind per volume, and 1024 in total, in memory;
+        its log keeps them longer. The former owner's steps appear late by one message delay.
       x-ashlar-verbs: [volume fence-proof]
       responses:
-        '200': {description: 'Certificates, the oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
+        '200': {description: 'Certificates, oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/volumes/{id}/fence-proof:
     parameters: [{name: id, in: path, required: true, description: Id of a volume, schema: {type: integer, format: int64}}]
     get:
       operationId: showLocalFenceProof
       tags: [volumes]
-      summary: The same, of this node alone. For the other nodes.
+      summary: This node's own fence certificates. For use by other nodes.
       x-ashlar-verbs: []
       responses:
-        '200': {description: 'Certificates, the oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
+        '200': {description: 'Certificates, oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/qos:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -697,9 +697,9 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: limitVolume
       tags: [volumes]
-      summary: Limit what hosts may ask of a volume.
+      summary: Set a volume's QoS limits.
       description: >-
-        What is left out is not limited. The limits hold at once.
+        Omitted values are unlimited. The limits take effect immediately.
       x-ashlar-verbs: [volume qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
       responses:
@@ -709,10 +709,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: freeVolume
       tags: [volumes]
-      summary: Take the limits of a volume away.
+      summary: Remove a volume's QoS limits.
       x-ashlar-verbs: [volume qos]
       responses:
-        '204': {description: Nothing is limited}
+        '204': {description: The limits are removed}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/statistics:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -720,41 +720,41 @@ paths:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: showStatistics
       tags: [volumes]
-      summary: What hosts do with a volume now.
+      summary: Current I/O statistics of a volume.
       description: >-
-        The answer comes when the time is over. `others` are flushes, trims and changes of
-        reservations. A command counts once, whatever its length; what is refused does not.
+        Responds at the end of the measurement interval. `others` are flushes, trims and reservation
+        changes. A command counts once, regardless of its length; refused commands do not count.
       x-ashlar-verbs: []
       responses:
-        '200': {description: Measured for the time asked for, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeActivity'}}}}
+        '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeActivity'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/statistics:
     get:
       parameters: [{$ref: '#/components/parameters/Seconds'}]
       operationId: listStatistics
       tags: [volumes]
-      summary: What hosts do with all volumes now, and with nodes as their owners.
+      summary: Current I/O statistics of all volumes, and of the nodes as their owners.
       x-ashlar-verbs: [top]
       responses:
-        '200': {description: Measured for the time asked for, content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
+        '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local/statistics:
     get:
       operationId: showLocalStatistics
       tags: [volumes]
-      summary: What this process has counted as owner. For the other nodes.
+      summary: This process's I/O counters as an owner. For use by other nodes.
       x-ashlar-verbs: []
       responses:
-        '200': {description: Counts since it was started, content: {application/json: {schema: {$ref: '#/components/schemas/OwnerCounts'}}}}
+        '200': {description: Counters since the process started, content: {application/json: {schema: {$ref: '#/components/schemas/OwnerCounts'}}}}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/snapshots:
     get:
       operationId: listSnapshots
       tags: [snapshots]
-      summary: Snapshots of all volumes, the oldest of each first.
+      summary: Snapshots of all volumes, oldest first for each volume.
       x-ashlar-verbs: [snapshot list, volume import]
-      parameters: [{name: volume, in: query, description: Only those of this volume, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      parameters: [{name: volume, in: query, description: Only this volume's snapshots, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Snapshots, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -762,21 +762,21 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createSnapshot
       tags: [snapshots]
-      summary: Take a snapshot of volumes, of all at one point in time.
+      summary: Take snapshots of one or more volumes, at a single point in time.
       description: >-
-        If it has a write, it has all that was acknowledged before that was sent, to
-        whichever of the volumes. Hosts wait for a moment and get no error. If
-        `unknown_outcome` answers, look for the snapshots.
+        If the snapshots contain a write, they contain every write to any of the volumes that was
+        acknowledged before it was sent. Hosts see a short pause and no error. After
+        `unknown_outcome`, check whether the snapshots exist.
       x-ashlar-verbs: [snapshot create, volume export]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateSnapshot'}}}}
       responses:
-        '201': {description: One for each volume, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
+        '201': {description: One snapshot per volume, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/schedules:
     get:
       operationId: listSchedules
       tags: [snapshots]
-      summary: Snapshots that are taken by themselves.
+      summary: Snapshot schedules.
       x-ashlar-verbs: [snapshot schedule list, snapshot schedule set]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -788,13 +788,12 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setSchedule
       tags: [snapshots]
-      summary: Make a schedule, or change it.
+      summary: Create or change a schedule.
       description: >-
-        Snapshots are named by their time in UTC, for example `hourly-20261217-1000`. Each
-        volume keeps the newest `keep` of them; one that is renamed or protected stays, and
-        so does one that a clone rests on. After a time without a leader only the newest
-        point is made up for. With `dryRun`, `surplus` tells what a smaller `keep` would
-        delete.
+        Snapshots are named by their time in UTC, for example `hourly-20261217-1000`. Each volume
+        keeps the newest `keep` of them; snapshots that are renamed or protected, or have clones,
+        are not deleted. After a period without a leader, only the most recent missed snapshot is
+        taken. With `dryRun`, `surplus` shows how many a smaller `keep` would delete.
       x-ashlar-verbs: [snapshot schedule set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetSchedule'}}}}
       responses:
@@ -804,10 +803,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSchedule
       tags: [snapshots]
-      summary: Delete a schedule; the snapshots that it took stay.
+      summary: Delete a schedule; its snapshots are kept.
       x-ashlar-verbs: [snapshot schedule delete]
       responses:
-        '204': {description: It is deleted}
+        '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
@@ -823,7 +822,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: changeSnapshot
       tags: [snapshots]
-      summary: Rename a snapshot, protect it, or take that back.
+      summary: Rename, protect or unprotect a snapshot.
       x-ashlar-verbs: [snapshot rename, snapshot protect, snapshot unprotect]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ChangeSnapshot'}}}}
       responses:
@@ -833,58 +832,62 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteSnapshot
       tags: [snapshots]
-      summary: Delete a snapshot that no volume rests on.
+      summary: Delete a snapshot that no volume depends on.
       description: >-
-        Refused (`in_use`) if it is protected or a clone rests on it. Its space comes back
-        by and by.
+        Refused (`in_use`) if it is protected or a clone depends on it. Its space is reclaimed in
+        the background.
       x-ashlar-verbs: [snapshot delete, volume export]
       responses:
-        '204': {description: It is deleted}
+        '204': {description: Deleted}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/extents:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: listExtents
       tags: [snapshots]
-      summary: Where a snapshot may differ from another one, or what it has. No data is read for it, so more may be told than is so, never less.
+      summary: >-
+        The extents in which a snapshot may differ from another, or its allocated extents. No data
+        is read, so the result may include unchanged extents, but never omits a changed one.
       x-ashlar-verbs: [snapshot diff, volume export]
       parameters:
-        - {name: from, in: query, description: 'What it is compared with: a snapshot of the volume, or VOLUME@SNAPSHOT of one that shares with it. All that is there if absent', schema: {type: string}}
-        - {name: offset, in: query, description: 'Where to begin, in bytes: 0, then what next said', schema: {type: integer, format: int64, minimum: 0}}
-        - {name: limit, in: query, description: Most extents of a page, schema: {type: integer, minimum: 1, maximum: 10000}}
+        - {name: from, in: query, description: 'The base to compare with: a snapshot of the volume, or VOLUME@SNAPSHOT of a volume that shares data with it. All allocated extents if absent', schema: {type: string}}
+        - {name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}
+        - {name: limit, in: query, description: Maximum number of extents per page, schema: {type: integer, minimum: 1, maximum: 10000}}
       responses:
-        '200': {description: A page of extents; it may be empty and not the last, content: {application/json: {schema: {$ref: '#/components/schemas/Extents'}}}}
+        '200': {description: A page of extents; it may be empty without being the last, content: {application/json: {schema: {$ref: '#/components/schemas/Extents'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/space:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: showOwnSpace
       tags: [snapshots]
-      summary: 'How much only this snapshot shows, in a part of the volume: deleting it frees that at most. Nothing is read for it.'
+      summary: >-
+        Space that is unique to this snapshot, in one range of the volume: the most that deleting it
+        frees. No data is read.
       description: >-
-        Of a volume's first layer all blocks of a chunk count that may be there.
+        In a volume's first layer, all blocks that a chunk may have are counted.
       x-ashlar-verbs: [snapshot show]
-      parameters: [{name: offset, in: query, description: 'Where to begin, in bytes: 0, then what next said', schema: {type: integer, format: int64, minimum: 0}}]
+      parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
-        '200': {description: One part, content: {application/json: {schema: {$ref: '#/components/schemas/SpacePart'}}}}
+        '200': {description: One range, content: {application/json: {schema: {$ref: '#/components/schemas/SpacePart'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/data:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     get:
       operationId: readSnapshot
       tags: [snapshots]
-      summary: A piece of what a snapshot contains. It ends early at the end of the volume.
+      summary: Read a range of a snapshot's data. The range is truncated at the end of the volume.
       x-ashlar-verbs: [volume export]
       parameters:
         - {name: offset, in: query, description: 'In bytes, a multiple of 4096; 0 if absent', schema: {type: integer, format: int64, minimum: 0}}
-        - {name: length, in: query, description: 'In bytes, a multiple of 4096; the most if absent', schema: {type: integer, minimum: 4096, maximum: 1048576}}
+        - {name: length, in: query, description: 'In bytes, a multiple of 4096; the maximum if absent', schema: {type: integer, minimum: 4096, maximum: 1048576}}
       responses:
         '200':
           description: The data
           headers:
-            Ashlar-Crc32c: {description: 'CRC-32C of the data, from the checksums with which it came into the cluster: eight hexadecimal digits', schema: {type: string}}
+            Ashlar-Crc32c: {description: 'CRC-32C of the data, derived from the checksums computed when it entered the cluster: eight hexadecimal digits', schema: {type: string}}
           content: {application/octet-stream: {schema: {type: string, format: binary}}}
-        '204': {description: It reads as zeros}
+        '204': {description: The range reads as zeros}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/rollback:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
@@ -892,13 +895,13 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rollBack
       tags: [snapshots]
-      summary: Make a volume show a snapshot again; what it showed is kept by another.
+      summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot.
       description: >-
-        Hosts are not told: unmount the volume first.
+        Hosts are not notified: unmount the volume first.
       x-ashlar-verbs: [snapshot rollback]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RollBack'}}}}
       responses:
-        '200': {description: The one that keeps what the volume showed, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
+        '200': {description: The snapshot with the previous contents, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/rewind:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -906,15 +909,17 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rewind
       tags: [snapshots]
-      summary: Make a volume show its newest snapshot up to a time; what it showed is kept by another.
+      summary: >-
+        Roll a volume back to its newest snapshot at or before a time; its previous contents are
+        kept in a new snapshot.
       description: >-
-        After a rollback the newest snapshot is the one that the volume went back to, and
-        not what it kept. Refused (`cannot_tell`, 409) where that is not known, as after a
-        host has formatted the volume; then choose a snapshot yourself.
+        After a rollback, the newest snapshot is the one that the volume was rolled back to, not the
+        one with its previous contents. Refused (`cannot_tell`, 409) if that is unknown, for example
+        after a host has formatted the volume; then choose a snapshot explicitly.
       x-ashlar-verbs: [volume rewind]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}}
       responses:
-        '200': {description: What the volume shows now, content: {application/json: {schema: {$ref: '#/components/schemas/Rewound'}}}}
+        '200': {description: The snapshot that was restored, content: {application/json: {schema: {$ref: '#/components/schemas/Rewound'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/clone:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
@@ -922,7 +927,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cloneVolume
       tags: [snapshots]
-      summary: Create a volume that begins with what a snapshot has.
+      summary: Create a volume as a clone of a snapshot.
       x-ashlar-verbs: [volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CloneVolume'}}}}
       responses:
@@ -935,51 +940,56 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: beginImport
       tags: [snapshots]
-      summary: Make a volume from a stream, or bring it up to date by one. Until that is finished nobody else uses it. Repeat it with resume until it is ready.
+      summary: >-
+        Begin importing a stream into a new or existing volume. No host can use the volume until the
+        import ends. Repeat the request with resume until the import is ready.
       description: >-
         docs/export-format.md describes the stream.
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BeginImport'}}}}
       responses:
-        '200': {description: Where to begin, content: {application/json: {schema: {$ref: '#/components/schemas/Import'}}}}
+        '200': {description: The position to start from, content: {application/json: {schema: {$ref: '#/components/schemas/Import'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: cancelImport
       tags: [snapshots]
-      summary: Give an import up. The volume shows what it did before, or goes if it was made for it.
+      summary: >-
+        Cancel an import. The volume reverts to its previous contents, or is deleted if it was
+        created for the import.
       x-ashlar-verbs: [volume import]
       responses:
-        '204': {description: Nothing is left of it}
+        '204': {description: The import is undone}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/import/data:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
       operationId: writeImport
       tags: [snapshots]
-      summary: Write a piece of the stream, or zeros if there is no body. It can be repeated.
+      summary: Write an extent of the stream, or zeros if there is no body. Safe to retry.
       x-ashlar-verbs: [volume import]
       parameters:
-        - {name: stream, in: query, required: true, description: Which one, schema: {type: string, format: uuid}}
-        - {name: offset, in: query, description: In the volume; 0 if absent, schema: {type: integer, format: int64, minimum: 0}}
-        - {name: length, in: query, description: Of zeros, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
+        - {name: offset, in: query, description: Offset in the volume; 0 if absent, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: length, in: query, description: Length of the zeros, schema: {type: integer, format: int64, minimum: 0}}
         - {name: checksum, in: query, description: 'CRC-32C of the body, eight hexadecimal digits', schema: {type: string}}
       requestBody: {required: false, content: {application/octet-stream: {schema: {type: string, format: binary, maxLength: 1048576}}}}
       responses:
-        '204': {description: It is on stable storage}
+        '204': {description: The data is on stable storage}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/import/position:
     parameters: [{$ref: '#/components/parameters/Volume'}]
     put:
       operationId: noteImport
       tags: [snapshots]
-      summary: Note up to where all of the stream is written, for who has to go on.
+      summary: >-
+        Record the position up to which the stream is written, so that the import can be resumed.
       x-ashlar-verbs: [volume import]
       parameters:
-        - {name: stream, in: query, required: true, description: Which one, schema: {type: string, format: uuid}}
-        - {name: position, in: query, required: true, description: In the volume, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
+        - {name: position, in: query, required: true, description: Offset in the volume, schema: {type: integer, format: int64, minimum: 0}}
       responses:
-        '204': {description: It is noted}
+        '204': {description: The position is recorded}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/import/finish:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -987,9 +997,9 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: finishImport
       tags: [snapshots]
-      summary: All of the stream has come and was good. From here on it is seen.
+      summary: Finish an import whose stream was complete and valid. Its data becomes visible.
       description: >-
-        It takes a snapshot if it is given `snapshot` and `id`.
+        Takes a snapshot if `snapshot` and `id` are given.
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/FinishImport'}}}}
       responses:
@@ -1000,7 +1010,7 @@ paths:
     get:
       operationId: listHosts
       tags: [hosts]
-      summary: All hosts and what they see.
+      summary: All hosts and their mappings.
       x-ashlar-verbs: [host list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1010,7 +1020,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHost
       tags: [hosts]
-      summary: Make a host known.
+      summary: Create a host.
       x-ashlar-verbs: [host create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHost'}}}}
       responses:
@@ -1021,7 +1031,7 @@ paths:
     get:
       operationId: showHost
       tags: [hosts]
-      summary: One host and what it sees.
+      summary: One host and its mappings.
       x-ashlar-verbs: [host show]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1030,10 +1040,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHost
       tags: [hosts]
-      summary: Forget a host that sees nothing any more, and its secrets.
+      summary: Delete a host that has no mappings, and its secrets.
       x-ashlar-verbs: [host delete]
       responses:
-        '204': {description: It is forgotten}
+        '204': {description: The node is removed}
         default: {$ref: '#/components/responses/Failure'}
   /v1/hosts/{host}/chap:
     parameters: [{$ref: '#/components/parameters/Host'}]
@@ -1041,11 +1051,11 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setChap
       tags: [hosts]
-      summary: Ask a host for a secret at each login.
+      summary: Require a host to authenticate with CHAP at each login.
       description: >-
-        Secrets have 12 to 128 printable ASCII letters without spaces, and the two must
-        differ. Nothing answers or logs them. Logins from then on are asked for them;
-        sessions that stand are left alone.
+        Secrets are 12 to 128 printable ASCII characters without spaces, and the two must differ.
+        They are never returned or logged. They apply to new logins; established sessions are not
+        affected.
       x-ashlar-verbs: [host chap]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostChap'}}}}
       responses:
@@ -1055,7 +1065,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeChap
       tags: [hosts]
-      summary: Ask a host for no secret any more.
+      summary: Turn off CHAP authentication for a host.
       x-ashlar-verbs: [host chap]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1063,14 +1073,15 @@ paths:
   /v1/hosts/{host}/nqns/{nqn}:
     parameters:
       - {$ref: '#/components/parameters/Host'}
-      - {name: nqn, in: path, required: true, description: The host's name for NVMe, schema: {type: string}}
+      - {name: nqn, in: path, required: true, description: The host's NVMe qualified name (NQN), schema: {type: string}}
     put:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: addNqn
       tags: [hosts]
-      summary: Give a host a name by which it connects with NVMe.
+      summary: Add an NQN with which a host connects over NVMe.
       description: >-
-        By it the host sees the volumes that are mapped to it. A host has up to 16 such names.
+        With this NQN the host sees the volumes that are mapped to it. A host can have up to 16
+        NQNs.
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1079,7 +1090,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: removeNqn
       tags: [hosts]
-      summary: Take such a name away; connections by it are closed.
+      summary: Remove an NQN; its connections are closed.
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1088,7 +1099,7 @@ paths:
     get:
       operationId: listKeys
       tags: [keys]
-      summary: Cluster keys, the newest last; who has them, and what is sealed with them.
+      summary: Cluster keys, newest last, with the nodes that have them and what they encrypt.
       x-ashlar-verbs: [key list]
       responses:
         '200': {description: Cluster keys, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Key'}}}}}
@@ -1098,18 +1109,22 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rotateKeys
       tags: [keys]
-      summary: Seal everything with the newest cluster key, which all nodes must have.
+      summary: >-
+        Re-encrypt all volume keys and secrets with the newest cluster key, which all nodes must
+        have.
       description: >-
         `key_missing` names a node that lacks it.
       x-ashlar-verbs: [key rotate]
       responses:
-        '200': {description: What was sealed anew, content: {application/json: {schema: {$ref: '#/components/schemas/KeysRotated'}}}}
+        '200': {description: What was re-encrypted, content: {application/json: {schema: {$ref: '#/components/schemas/KeysRotated'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/stream-keys:
     post:
       operationId: makeStreamKey
       tags: [keys]
-      summary: A new key for a sealed stream, in clear and for the stream's header. The cluster keeps neither.
+      summary: >-
+        Generate a key for an encrypted stream, returned in clear text and wrapped for the stream's
+        header. The cluster keeps neither.
       x-ashlar-verbs: [volume export]
       responses:
         '201': {description: The key, content: {application/json: {schema: {$ref: '#/components/schemas/StreamKey'}}}}
@@ -1118,9 +1133,10 @@ paths:
     post:
       operationId: openStreamKey
       tags: [keys]
-      summary: The key of a sealed stream in clear. The node must have the cluster key that seals it.
+      summary: >-
+        Unwrap the key of an encrypted stream. The node must have the cluster key that wrapped it.
       description: >-
-        `key_missing` answers if it does not.
+        Fails with `key_missing` if it does not.
       x-ashlar-verbs: [volume export, volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/OpenStreamKey'}}}}
       responses:
@@ -1130,7 +1146,7 @@ paths:
     get:
       operationId: listMappings
       tags: [hosts]
-      summary: Which host sees which volume.
+      summary: All mappings of volumes to hosts.
       x-ashlar-verbs: []
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1142,7 +1158,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolume
       tags: [hosts]
-      summary: Show a volume to a host.
+      summary: Map a volume to a host.
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1152,12 +1168,12 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolume
       tags: [hosts]
-      summary: Take a volume away from a host.
+      summary: Unmap a volume from a host.
       description: >-
-        Not for what comes from a group: that is unmapped from the group.
+        A mapping that comes from a group must be removed from the group instead.
       x-ashlar-verbs: [volume unmap]
       responses:
-        '204': {description: The host does not see it any more}
+        '204': {description: The volume is unmapped from the host}
         default: {$ref: '#/components/responses/Failure'}
 
   /v1/host-groups:
@@ -1174,7 +1190,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: createHostGroup
       tags: [hosts]
-      summary: Make a host group.
+      summary: Create a host group.
       description: >-
         All hosts of a group see its volumes under the same LUNs.
       x-ashlar-verbs: [host-group create]
@@ -1196,10 +1212,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: deleteHostGroup
       tags: [hosts]
-      summary: Forget a group that has no mappings; its hosts stay.
+      summary: Delete a group that has no mappings; its hosts are kept.
       x-ashlar-verbs: [host-group delete]
       responses:
-        '204': {description: It is forgotten}
+        '204': {description: The node is removed}
         default: {$ref: '#/components/responses/Failure'}
   /v1/host-groups/{group}/hosts/{host}:
     parameters: [{$ref: '#/components/parameters/HostGroup'}, {$ref: '#/components/parameters/Host'}]
@@ -1207,10 +1223,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: joinHostGroup
       tags: [hosts]
-      summary: Put a host into a group.
+      summary: Add a host to a group.
       description: >-
-        Refused if the host uses one of the group's LUNs, or sees one of its volumes
-        otherwise. A group has 256 hosts at most.
+        Refused if the host already uses one of the group's LUNs, or has another mapping of one of
+        its volumes. A group can have at most 256 hosts.
       x-ashlar-verbs: [host-group add]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
@@ -1219,10 +1235,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: leaveHostGroup
       tags: [hosts]
-      summary: Take a host out of a group.
+      summary: Remove a host from a group.
       x-ashlar-verbs: [host-group remove]
       responses:
-        '204': {description: The host is not in it any more}
+        '204': {description: The host is removed from the group}
         default: {$ref: '#/components/responses/Failure'}
   /v1/host-groups/{group}/volumes/{volume}:
     parameters: [{$ref: '#/components/parameters/HostGroup'}, {$ref: '#/components/parameters/Volume'}]
@@ -1230,7 +1246,7 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: mapVolumeToGroup
       tags: [hosts]
-      summary: Show a volume to all hosts of a group.
+      summary: Map a volume to all hosts of a group.
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1240,10 +1256,10 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: unmapVolumeFromGroup
       tags: [hosts]
-      summary: Take a volume away from the hosts of a group.
+      summary: Unmap a volume from a group.
       x-ashlar-verbs: [volume unmap]
       responses:
-        '204': {description: Its hosts do not see it any more by the group}
+        '204': {description: The group's hosts no longer see the volume through the group}
         default: {$ref: '#/components/responses/Failure'}
 
 components:
@@ -1252,37 +1268,39 @@ components:
       name: Idempotency-Key
       in: header
       description: >-
-        Names the request, best by a random UUID. Repeated with the same key, to any node, it is done
-        once and answered as the first time. The cluster remembers the last 1024 of them.
+        Identifies the request; use a random UUID. A request that is retried with the same key, on
+        any node, is executed once and gets the original response. The cluster remembers the last
+        1024 keys.
       schema: {type: string, maxLength: 64, pattern: '^[!-~]*$'}
     DryRun:
       name: dryRun
       in: query
       description: >-
-        If true, the request is judged and answered as ever, and nothing is changed. Where only the
-        doing shows what is made, 204 answers.
+        If true, the request is validated and answered as usual, but nothing is changed. If the
+        result is known only after execution, the response is 204.
       schema: {type: boolean}
     Limit:
       name: limit
       in: query
       description: >-
-        Most items of the answer. If there are more, its header Link has the next part, with
-        rel="next" (RFC 8288). All items if absent.
+        Maximum number of items. If there are more, the response's Link header points to the next
+        page, with rel="next" (RFC 8288). All items if absent.
       schema: {type: integer, minimum: 1, maximum: 10000}
-    After: {name: after, in: query, description: 'Where to go on, as the header Link of the former answer says', schema: {type: string}}
-    Node: {name: node, in: path, required: true, description: Number of a node, schema: {type: integer, minimum: 1, maximum: 65535}}
-    Seconds: {name: seconds, in: query, description: How long to measure; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30}}
-    Job: {name: job, in: path, required: true, description: Number of a job, schema: {type: integer, format: int64}}
+    After: {name: after, in: query, description: 'Page cursor, from the Link header of the previous response', schema: {type: string}}
+    Node: {name: node, in: path, required: true, description: Id of a node, schema: {type: integer, minimum: 1, maximum: 65535}}
+    Seconds: {name: seconds, in: query, description: Measurement interval in seconds; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30}}
+    Job: {name: job, in: path, required: true, description: Id of a job, schema: {type: integer, format: int64}}
     Volume: {name: volume, in: path, required: true, description: Name of a volume, schema: {type: string}}
-    Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume; for its extents and data its id, too', schema: {type: string}}
+    Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume; for extents and data, also its id', schema: {type: string}}
     TrashedVolume: {name: volume, in: path, required: true, description: Id or name of a volume in the trash, schema: {type: string}}
     Host: {name: host, in: path, required: true, description: Initiator name of a host, schema: {type: string}}
     HostGroup: {name: group, in: path, required: true, description: Name of a host group, schema: {type: string}}
   responses:
     Failure:
       description: >-
-        It was not done. Codes that matter to programs: out_of_touch (this node hears of no leader;
-        ask another) and unknown_outcome (nobody knows whether the change was made).
+        The request failed. Codes that matter to programs: out_of_touch (this node has no contact
+        with a leader; try another node) and unknown_outcome (the change may or may not have been
+        made).
       content: {application/json: {schema: {$ref: '#/components/schemas/Failure'}}}
 
   schemas:
@@ -1290,22 +1308,22 @@ components:
       type: object
       required: [code, message, remedy]
       properties:
-        code: {type: string, description: For programs}
+        code: {type: string, description: Machine-readable error code}
         message: {type: string, description: What is wrong}
         remedy: {type: string, description: What to do}
     Capacity:
       type: object
-      description: Bytes are those on devices, with all copies.
+      description: Bytes are raw bytes on devices, including all replicas.
       required: [capacityBytes, usedBytes, promisedBytes, leftBytes, pools, failureDomains, filling, silent]
       properties:
         capacityBytes: {type: integer, format: int64}
         usedBytes: {type: integer, format: int64}
-        promisedBytes: {type: integer, format: int64, description: What volumes would take if hosts wrote all of them}
+        promisedBytes: {type: integer, format: int64, description: 'Provisioned space: what volumes would use if fully written'}
         leftBytes: {type: integer, format: int64}
         pools: {type: array, items: {$ref: '#/components/schemas/PoolCapacity'}}
         failureDomains: {type: array, items: {$ref: '#/components/schemas/DomainCapacity'}}
         filling: {$ref: '#/components/schemas/Filling'}
-        silent: {type: array, items: {type: integer}, description: 'Nodes that do not answer, of which nothing is counted'}
+        silent: {type: array, items: {type: integer}, description: 'Nodes that do not respond, and are not counted'}
         loss: {anyOf: [{$ref: '#/components/schemas/Loss'}, {type: 'null'}]}
     PoolCapacity:
       type: object
@@ -1313,10 +1331,10 @@ components:
       properties:
         name: {type: string}
         replicas: {type: integer}
-        usedBytes: {type: integer, format: int64, description: 'About: used bytes of devices are divided as the blocks on them are'}
+        usedBytes: {type: integer, format: int64, description: "An estimate: devices' used bytes are attributed in proportion to their blocks"}
         promisedBytes: {type: integer, format: int64}
-        trashBytes: {type: integer, format: int64, description: 'Of the promised ones, those of volumes in the trash'}
-        leftBytes: {type: integer, format: int64, description: 'What hosts could still write to it, if to no other, until its first node is full'}
+        trashBytes: {type: integer, format: int64, description: The part of promisedBytes that belongs to volumes in the trash}
+        leftBytes: {type: integer, format: int64, description: What hosts could still write to this pool alone before its first node is full}
     DomainCapacity:
       type: object
       required: [name, nodes, capacityBytes, usedBytes, promisedBytes, leftBytes]
@@ -1331,20 +1349,20 @@ components:
       type: object
       required: [samples, seconds]
       properties:
-        bytesPerDay: {type: [integer, 'null'], format: int64, description: Null while too little is known}
-        daysUntilFull: {type: [number, 'null'], description: Until the first node is full; null if none fills}
-        node: {type: [integer, 'null'], description: The one that is full first}
-        samples: {type: integer, description: What it rests on}
-        seconds: {type: integer, format: int64, description: That the samples cover}
+        bytesPerDay: {type: [integer, 'null'], format: int64, description: Null while there are too few samples}
+        daysUntilFull: {type: [number, 'null'], description: Until the first node is full; null if no node's usage is growing}
+        node: {type: [integer, 'null'], description: The node that will be full first}
+        samples: {type: integer, description: Number of samples behind the estimate}
+        seconds: {type: integer, format: int64, description: The period that the samples cover}
     Loss:
       type: object
       required: [node, capacityBytes, leftBytes, unavailableGroups, lostGroups, problems]
       properties:
         node: {type: integer}
         capacityBytes: {type: integer, format: int64}
-        leftBytes: {type: integer, format: int64, description: When all copies are made anew; negative if there is no room}
-        unavailableGroups: {type: integer, description: Groups that take no writes until then}
-        lostGroups: {type: integer, description: Groups of which it has the only copy in sync}
+        leftBytes: {type: integer, format: int64, description: Free space after all replicas are rebuilt; negative if they do not fit}
+        unavailableGroups: {type: integer, description: Groups that accept no writes until then}
+        lostGroups: {type: integer, description: Groups whose only in-sync replica is on the node}
         problems: {type: array, items: {type: string}}
     LocalCapacity:
       type: object
@@ -1354,7 +1372,7 @@ components:
         capacityBytes: {type: integer, format: int64}
         usedBytes: {type: integer, format: int64}
         availableBytes: {type: integer, format: int64, description: 'What hosts can still write, without the reserves'}
-        blocks: {type: object, additionalProperties: {type: integer, format: int64}, description: About how many of each pool it holds}
+        blocks: {type: object, additionalProperties: {type: integer, format: int64}, description: Approximate number of blocks per pool}
         bytesPerDay: {type: [integer, 'null'], format: int64}
         samples: {type: integer}
         seconds: {type: integer, format: int64}
@@ -1364,9 +1382,9 @@ components:
       properties:
         index: {type: integer, format: int64, description: Log index of the change}
         time: {type: string, format: date-time}
-        user: {type: [string, 'null'], description: As the caller said; nobody has proved it}
-        address: {type: string, description: Where the request came from}
-        node: {type: integer, description: The one that was asked}
+        user: {type: [string, 'null'], description: As claimed by the caller; not authenticated}
+        address: {type: string, description: Source address of the request}
+        node: {type: integer, description: The node that received the request}
         action: {type: string, description: Method and path}
         detail: {type: [string, 'null'], description: 'Query and body, without secrets'}
     Health:
@@ -1379,8 +1397,8 @@ components:
         cluster: {type: string, format: uuid}
         target: {type: string, description: Name of the iSCSI target}
         health: {$ref: '#/components/schemas/Health'}
-        respondent: {type: integer, description: The node that answers}
-        inTouch: {type: boolean, description: Whether it hears of a leader}
+        respondent: {type: integer, description: The responding node}
+        inTouch: {type: boolean, description: Whether it is in contact with a leader}
         leader: {type: [integer, 'null']}
         term: {type: integer, format: int64}
         index: {type: integer, format: int64, description: Log index of the view that this was read from}
@@ -1394,7 +1412,7 @@ components:
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
     LostLink:
       type: object
-      description: 'Nothing from one node arrives at the other, though both live.'
+      description: No traffic from one node reaches the other, although both are up.
       required: [from, to]
       properties:
         from: {type: integer}
@@ -1407,7 +1425,7 @@ components:
         healthy: {type: integer}
         degraded: {type: integer}
         unavailable: {type: integer}
-        reasons: {type: object, additionalProperties: {type: integer}, description: Why some are not healthy}
+        reasons: {type: object, additionalProperties: {type: integer}, description: Why some groups are unhealthy}
     Space:
       type: object
       required: [capacityBytes, usedBytes]
@@ -1419,22 +1437,22 @@ components:
       required: [id, up, inTouch, leader, incarnation, failureDomain, weight, voter, adminState, addresses, primaries, replicas, volumes, planned, leaving, devices]
       properties:
         id: {type: integer}
-        up: {type: boolean, description: Whether its registered process answers now}
+        up: {type: boolean, description: Whether its registered process currently responds}
         inTouch: {type: boolean}
         leader: {type: boolean}
-        incarnation: {type: string, description: Of its process}
+        incarnation: {type: string, description: Incarnation number of its process}
         failureDomain: {type: string}
         weight: {type: integer, format: int64}
         voter: {type: boolean}
         adminState: {type: string, enum: [ACTIVE, CORDONED, DRAINING]}
-        heir: {type: [integer, 'null'], description: The node that takes its place}
+        heir: {type: [integer, 'null'], description: The node that replaces it}
         addresses: {$ref: '#/components/schemas/Addresses'}
-        primaries: {type: integer, description: Groups that it leads}
+        primaries: {type: integer, description: Groups for which it is the primary}
         replicas: {type: integer, description: Groups that it is a member of}
         volumes: {type: integer, description: Volumes that it owns}
-        planned: {type: integer, description: Groups that it ought to hold}
-        leaving: {type: integer, description: Groups that it is to give up}
-        obstacle: {type: [string, 'null'], description: Why it cannot become empty}
+        planned: {type: integer, description: Groups that are planned for it}
+        leaving: {type: integer, description: Groups that it is due to leave}
+        obstacle: {type: [string, 'null'], description: Why it cannot be emptied}
         devices: {type: array, items: {$ref: '#/components/schemas/Device'}}
     Addresses:
       type: object
@@ -1445,10 +1463,10 @@ components:
         liveness: {type: string}
         raft: {type: string}
         api: {type: string}
-        nvme: {type: [string, 'null'], description: Absent if it serves no NVMe}
+        nvme: {type: [string, 'null'], description: Absent if the node does not serve NVMe}
     Device:
       type: object
-      description: What is null is unknown, since the node does not answer.
+      description: Null values are unknown, because the node does not respond.
       required: [id]
       properties:
         id: {type: string, format: uuid}
@@ -1456,17 +1474,17 @@ components:
         usedBytes: {type: [integer, 'null'], format: int64}
         writable: {type: [boolean, 'null']}
         nearlyFull: {type: [boolean, 'null']}
-        failure: {type: [string, 'null'], description: Why it is not used any more}
+        failure: {type: [string, 'null'], description: Why the device is no longer used}
         directory: {type: [string, 'null']}
         fileSystemUsedBytes: {type: [integer, 'null'], format: int64}
         fileSystemFreeBytes: {type: [integer, 'null'], format: int64}
-        formerLayoutBytes: {type: [integer, 'null'], format: int64, description: 'Still to be moved from where a former version stored them, about'}
-        sizeBytes: {type: [integer, 'null'], format: int64, description: 'Of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
+        formerLayoutBytes: {type: [integer, 'null'], format: int64, description: Estimated bytes still to migrate from an older on-disk format}
+        sizeBytes: {type: [integer, 'null'], format: int64, description: 'Size of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
     ReplaceDevice:
       type: object
       additionalProperties: false
       properties:
-        force: {type: [boolean, 'null'], description: Even if it has the only newest copy of something}
+        force: {type: [boolean, 'null'], description: Even if it holds the only up-to-date replica of some data}
     DeviceReplaced:
       type: object
       required: [failed, device]
@@ -1493,22 +1511,22 @@ components:
       type: object
       required: [ids]
       properties:
-        ids: {type: array, items: {type: string}, description: 'Cluster keys that the node has, the newest last'}
+        ids: {type: array, items: {type: string}, description: 'Cluster keys that the node has, newest last'}
         problem: {type: [string, 'null'], description: What is wrong with its key file}
     Key:
       type: object
       required: [id, nodes, volumes, hosts]
       properties:
         id: {type: string}
-        nodes: {type: array, items: {type: integer}, description: That answer and have it}
-        volumes: {type: integer, description: Whose keys are sealed with it}
-        hosts: {type: integer, description: Whose secrets are sealed with it}
+        nodes: {type: array, items: {type: integer}, description: Responding nodes that have the key}
+        volumes: {type: integer, description: Volumes whose keys it encrypts}
+        hosts: {type: integer, description: Hosts whose secrets it encrypts}
     StreamKey:
       type: object
       required: [key, sealed, secret]
       properties:
-        key: {type: string, description: Id of the cluster key that seals it}
-        sealed: {type: string, description: "For the stream's header, in Base64"}
+        key: {type: string, description: Id of the cluster key that wraps it}
+        sealed: {type: string, description: "The wrapped key for the stream's header, in Base64"}
         secret: {type: string, description: 'The key itself, 32 bytes in Base64'}
     OpenStreamKey:
       type: object
@@ -1521,13 +1539,13 @@ components:
       required: [key, volumes, hosts]
       properties:
         key: {type: string}
-        volumes: {type: integer, description: Whose keys were sealed with another one}
-        hosts: {type: integer, description: 'Whose secrets were sealed with another one, or not at all'}
+        volumes: {type: integer, description: Volumes whose keys were encrypted with another cluster key}
+        hosts: {type: integer, description: 'Hosts whose secrets were encrypted with another cluster key, or unencrypted'}
     NodeScrub:
       type: object
       required: [groups, running, waiting, lightDone, deepDone, chunks, bytes, damaged, repaired, inconsistent, unrecoverable, problems]
       properties:
-        groups: {type: integer, description: That it leads}
+        groups: {type: integer, description: Groups for which the node is the primary}
         running: {type: integer}
         waiting: {type: integer}
         lightDone: {type: integer}
@@ -1538,7 +1556,7 @@ components:
         bytes: {type: integer, format: int64}
         damaged: {type: integer, format: int64}
         repaired: {type: integer, format: int64}
-        inconsistent: {type: integer, format: int64, description: Blocks of which intact copies differed; that must never be}
+        inconsistent: {type: integer, format: int64, description: Blocks whose intact replicas differed; this must never happen}
         unrecoverable: {type: array, items: {$ref: '#/components/schemas/Lost'}}
         problems: {type: object, additionalProperties: {type: integer}}
         scrubbed: {type: [object, 'null'], additionalProperties: {$ref: '#/components/schemas/Scrubbed'}}
@@ -1566,13 +1584,13 @@ components:
       required: [id, kind, state, done, total, unit, started, startedBy]
       properties:
         id: {type: integer, format: int64}
-        kind: {type: string, description: 'DRAIN, REBUILD, REBALANCE, SCRUB, FLATTEN or MOVE_POOL; more are to come'}
+        kind: {type: string, description: 'DRAIN, REBUILD, REBALANCE, SCRUB, FLATTEN or MOVE_POOL; more may be added'}
         node: {type: [integer, 'null']}
         volume: {type: [string, 'null']}
         deep: {type: [boolean, 'null']}
-        pool: {type: [string, 'null'], description: 'Of MOVE_POOL: where the volume goes'}
+        pool: {type: [string, 'null'], description: 'For MOVE_POOL: the destination pool'}
         state: {type: string, enum: [RUNNING, PAUSED, CANCELLED, DONE, FAILED]}
-        note: {type: [string, 'null'], description: 'Why it does not get on, or how it ended'}
+        note: {type: [string, 'null'], description: 'Why the job is not making progress, or how it ended'}
         done: {type: integer, format: int64}
         total: {type: integer, format: int64}
         unit: {type: string}
@@ -1587,19 +1605,19 @@ components:
         kind: {type: [string, 'null'], description: 'DRAIN, REBUILD, REBALANCE, SCRUB, FLATTEN or MOVE_POOL'}
         node: {type: [integer, 'null'], description: For DRAIN and REBUILD}
         volume: {type: [string, 'null'], description: 'For SCRUB, all if absent; for FLATTEN and MOVE_POOL'}
-        deep: {type: [boolean, 'null'], description: 'For SCRUB: read every block of every copy'}
-        pool: {type: [string, 'null'], description: 'For MOVE_POOL: where the volume is to lie'}
+        deep: {type: [boolean, 'null'], description: 'For SCRUB: read every block of every replica'}
+        pool: {type: [string, 'null'], description: 'For MOVE_POOL: the destination pool'}
     Settings:
       type: object
       additionalProperties: false
       properties:
-        awaySeconds: {type: [integer, 'null'], format: int64, description: How long a node is silent until its copies are made anew elsewhere}
-        movesPerNode: {type: [integer, 'null'], description: Most groups that a node learns or teaches at a time}
-        rebalance: {type: [boolean, 'null'], description: Whether data is evened out by itself}
+        awaySeconds: {type: [integer, 'null'], format: int64, description: How long a node can be down before its replicas are rebuilt elsewhere}
+        movesPerNode: {type: [integer, 'null'], description: Maximum number of groups that a node receives or sends at a time}
+        rebalance: {type: [boolean, 'null'], description: Whether data is rebalanced automatically}
         copyBytesPerSecondMin: {type: [integer, 'null'], format: int64}
         copyBytesPerSecondMax: {type: [integer, 'null'], format: int64}
-        explicitAlua: {type: [boolean, 'null'], description: 'Whether hosts may move volumes, too'}
-        trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes that are deleted from now on can be restored; 0 for not at all}
+        explicitAlua: {type: [boolean, 'null'], description: Whether hosts may also move volumes}
+        trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes deleted from now on can be restored; 0 disables the trash}
     Pool:
       type: object
       required: [id, name, placementGroups, replicas, inSyncMin, compression, volumes]
@@ -1608,28 +1626,28 @@ components:
         name: {type: string}
         placementGroups: {type: integer}
         replicas: {type: integer}
-        inSyncMin: {type: integer, description: With fewer copies in sync a group takes no writes}
-        compression: {type: string, enum: [none, lz4], description: Of what is written from now on}
+        inSyncMin: {type: integer, description: A group with fewer in-sync replicas accepts no writes}
+        compression: {type: string, enum: [none, lz4], description: Applies to future writes}
         volumes: {type: integer}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
     Qos:
       type: object
-      description: What is absent is not limited.
+      description: Absent values are unlimited.
       additionalProperties: false
       properties:
-        iops: {type: [integer, 'null'], format: int64, description: 'Commands per second, from 10 on'}
-        bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'Of their data, from 1 MiB on'}
-        burstSeconds: {type: [integer, 'null'], format: int64, description: What was left unused for so long may be used at once}
+        iops: {type: [integer, 'null'], format: int64, description: 'Commands per second, at least 10'}
+        bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'Bandwidth, at least 1 MiB per second'}
+        burstSeconds: {type: [integer, 'null'], format: int64, description: 'Unused quota accumulates for this long, and may be used in a burst'}
     Activity:
       type: object
       required: [seconds, nodes, volumes]
       properties:
-        seconds: {type: integer, description: How long was measured}
-        nodes: {type: array, items: {$ref: '#/components/schemas/NodeActivity'}, description: Those that answered}
+        seconds: {type: integer, description: Length of the measurement interval}
+        nodes: {type: array, items: {$ref: '#/components/schemas/NodeActivity'}, description: The nodes that responded}
         volumes: {type: array, items: {$ref: '#/components/schemas/VolumeActivity'}}
     NodeActivity:
       type: object
-      description: As owner of volumes.
+      description: A node's I/O as the owner of volumes.
       required: [node, queueDepth, reads, writes, others]
       properties:
         node: {type: integer}
@@ -1643,13 +1661,15 @@ components:
       properties:
         volume: {type: string}
         owner: {type: integer}
-        queueDepth: {type: integer, description: Parts of commands at the owner at the end}
+        queueDepth: {type: integer, description: Command parts outstanding at the owner at the end of the interval}
         reads: {$ref: '#/components/schemas/IoActivity'}
         writes: {$ref: '#/components/schemas/IoActivity'}
         others: {$ref: '#/components/schemas/IoActivity'}
     IoActivity:
       type: object
-      description: Times are those at the volume's owner, within 7 %; null if there was no command.
+      description: >-
+        Latencies are measured at the volume's owner, accurate to 7 %; null if there were no
+        commands.
       required: [perSecond, bytesPerSecond, operations, bytes]
       properties:
         perSecond: {type: number}
@@ -1659,46 +1679,46 @@ components:
         p90Millis: {type: [number, 'null']}
         p99Millis: {type: [number, 'null']}
         p999Millis: {type: [number, 'null']}
-        operations: {type: integer, format: int64, description: Since the nodes that answer were started}
+        operations: {type: integer, format: int64, description: Total since the responding nodes started}
         bytes: {type: integer, format: int64}
         stages: {anyOf: [{$ref: '#/components/schemas/Stages'}, {type: 'null'}]}
     Stages:
       type: object
-      description: What the mean command waited for, one after the other
+      description: The mean command's latency by stage, in order
       required: [hostDataMillis, forwardingMillis, admissionMillis, networkMillis, groupMillis, deviceMillis, copiesMillis]
       properties:
-        hostDataMillis: {type: number, description: Until all that is to be written had come from the host}
+        hostDataMillis: {type: number, description: Receiving the write data from the host}
         forwardingMillis: {type: number, description: To the volume's owner and back}
-        admissionMillis: {type: number, description: 'Until it was its turn at the owner: order, limits, fences'}
+        admissionMillis: {type: number, description: 'Waiting for admission at the owner: ordering, QoS limits, fencing'}
         networkMillis: {type: number, description: From the owner to the placement group and back}
-        groupMillis: {type: number, description: 'At the group, but for the two below'}
-        deviceMillis: {type: number, description: Until the device of the member that was asked had done it}
+        groupMillis: {type: number, description: 'At the group, excluding the next two stages'}
+        deviceMillis: {type: number, description: I/O on the device of the member that received the request}
         copiesMillis: {type: number, description: From then until all other members had stored it}
     OwnerCounts:
       type: object
       required: [node, incarnation, nanos, volumes]
       properties:
         node: {type: integer}
-        incarnation: {type: string, description: Another one begins at 0}
-        nanos: {type: integer, format: int64, description: 'When that was, by a clock of its own'}
+        incarnation: {type: string, description: A new incarnation restarts the counters at 0}
+        nanos: {type: integer, format: int64, description: "Time of the sample, on the process's own clock"}
         volumes: {type: array, items: {$ref: '#/components/schemas/VolumeCounts'}}
     VolumeCounts:
       type: object
       required: [volume, queueDepth, reads, writes, others, stages]
       properties:
-        volume: {type: integer, format: int64, description: Its id}
+        volume: {type: integer, format: int64, description: The volume's id}
         queueDepth: {type: integer}
         reads: {$ref: '#/components/schemas/IoCounts'}
         writes: {$ref: '#/components/schemas/IoCounts'}
         others: {$ref: '#/components/schemas/IoCounts'}
-        stages: {type: array, items: {type: integer, format: int64}, description: Sums of times at this node}
+        stages: {type: array, items: {type: integer, format: int64}, description: Total times at this node}
     IoCounts:
       type: object
       required: [bytes, nanos, buckets]
       properties:
         bytes: {type: integer, format: int64}
-        nanos: {type: integer, format: int64, description: 'That they took at the owner, all together'}
-        buckets: {type: array, items: {type: integer, format: int64}, description: Pairs of a bucket's number and how many are in it}
+        nanos: {type: integer, format: int64, description: Total latency at the owner}
+        buckets: {type: array, items: {type: integer, format: int64}, description: Pairs of a bucket number and its count}
     CreatePool:
       type: object
       additionalProperties: false
@@ -1706,7 +1726,7 @@ components:
         name: {type: [string, 'null']}
         placementGroups: {type: [integer, 'null'], description: 'A power of two; 64 if absent'}
         replicas: {type: [integer, 'null'], description: 3 if absent}
-        inSyncMin: {type: [integer, 'null'], description: 'One less than replicas if absent, and 1 at least'}
+        inSyncMin: {type: [integer, 'null'], description: 'If absent, one less than replicas, and at least 1'}
         compression: {type: [string, 'null'], description: 'lz4 or none; none if absent'}
     PoolSettings:
       type: object
@@ -1731,14 +1751,14 @@ components:
         node: {type: integer}
         placementGroup: {type: string}
         chunks: {type: array, items: {$ref: '#/components/schemas/ChunkDigest'}}
-        next: {type: [string, 'null'], description: Where to go on}
+        next: {type: [string, 'null'], description: Cursor for the next page}
     ChunkDigest:
       type: object
       required: [chunk, digest]
       properties:
         chunk: {type: string}
         digest: {type: string, pattern: '^[0-9a-f]{16}$'}
-        blocks: {type: [integer, 'null'], description: 'How many of its blocks of 4 KiB are stored, if that was asked for'}
+        blocks: {type: [integer, 'null'], description: 'Number of stored 4 KiB blocks, if requested'}
     Volume:
       type: object
       required: [id, name, pool, bytes, chunkBytes, logicalBlockBytes, identity, health, owner, accessEpoch, mappings, chunks, primaries]
@@ -1749,111 +1769,111 @@ components:
         bytes: {type: integer, format: int64}
         chunkBytes: {type: integer}
         logicalBlockBytes: {type: integer, description: 512 or 4096}
-        identity: {type: string, format: uuid, description: What hosts know it by}
+        identity: {type: string, format: uuid, description: The identifier that hosts see}
         health: {$ref: '#/components/schemas/Health'}
         owner: {type: integer, description: The node that admits I/O}
         accessEpoch: {type: integer, format: int64}
         anyHostLun: {type: [integer, 'null'], description: LUN under which every host sees it}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
         chunks: {type: integer, format: int64}
-        primaries: {type: object, additionalProperties: {type: integer, format: int64}, description: 'By node: how many chunks have their primary there'}
-        refused: {type: [integer, 'null'], format: int64, description: Late parts of commands that owners refused}
+        primaries: {type: object, additionalProperties: {type: integer, format: int64}, description: Number of chunks whose primary is on each node}
+        refused: {type: [integer, 'null'], format: int64, description: Late command parts that owners refused}
         reservations: {anyOf: [{$ref: '#/components/schemas/Reservations'}, {type: 'null'}]}
         labels: {type: [object, 'null'], additionalProperties: {type: string}}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
-        imported: {type: [integer, 'null'], format: int64, description: 'How far its import is, in bytes; no host uses it until that is over. Null if there is none'}
-        encrypted: {type: [boolean, 'null'], description: What is stored of it is encrypted; absent if not}
-        durability: {type: [string, 'null'], enum: [replicated, null], description: 'Writes are acknowledged before they are on stable storage; absent if not'}
-        writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that keeps everybody from writing; absent if none does}
-        usedBytes: {type: [integer, 'null'], format: int64, description: 'Of it, at most, what is not free; absent unless somebody summed it up'}
+        imported: {type: [integer, 'null'], format: int64, description: Import progress in bytes; no host can use the volume until the import ends. Null if there is no import}
+        encrypted: {type: [boolean, 'null'], description: The volume is encrypted at rest; absent otherwise}
+        durability: {type: [string, 'null'], enum: [replicated, null], description: Writes are acknowledged before they are on stable storage; absent otherwise}
+        writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that write-protected the volume; absent if none did}
+        usedBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the allocated space; absent unless it was computed}
     Snapshot:
       type: object
       required: [volume, name, id, bytes, created, isProtected, clones]
       properties:
         volume: {type: string}
         name: {type: string}
-        id: {type: string, format: uuid, description: 'Of these contents, also where they were imported'}
-        bytes: {type: integer, format: int64, description: "The volume's size then"}
+        id: {type: string, format: uuid, description: Identifies the contents; preserved by imports}
+        bytes: {type: integer, format: int64, description: The volume's size when the snapshot was taken}
         created: {type: string, format: date-time}
-        isProtected: {type: boolean, description: It can be deleted only after that is taken back}
-        clones: {type: array, items: {type: string}, description: Volumes that rest on it}
-        ownBytes: {type: [integer, 'null'], format: int64, description: 'What nobody else shows, at most; ashlar sums it up if it is asked to'}
+        isProtected: {type: boolean, description: A protected snapshot cannot be deleted until it is unprotected}
+        clones: {type: array, items: {type: string}, description: Volumes that depend on it}
+        ownBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the space unique to it; the ashlar command computes it on request}
     SpacePart:
       type: object
       required: [bytes]
       properties:
         bytes: {type: integer, format: int64}
-        next: {type: [integer, 'null'], format: int64, description: From where to ask for more; null if that is all}
+        next: {type: [integer, 'null'], format: int64, description: Offset for the next request; null at the end}
     Extent:
       type: object
       required: [offset, length, kind]
       properties:
         offset: {type: integer, format: int64, description: In bytes}
         length: {type: integer, format: int64, description: In bytes}
-        kind: {type: string, enum: [data, zero], description: zero if it reads as zeros for certain}
+        kind: {type: string, enum: [data, zero], description: zero if the extent is guaranteed to read as zeros}
     Extents:
       type: object
       required: [extents]
       properties:
         extents: {type: array, items: {$ref: '#/components/schemas/Extent'}}
-        next: {type: [integer, 'null'], format: int64, description: From where to ask for more; null if that is all}
+        next: {type: [integer, 'null'], format: int64, description: Offset for the next request; null at the end}
     BeginImport:
       type: object
       additionalProperties: false
       properties:
-        stream: {type: [string, 'null'], format: uuid, description: Names its contents}
+        stream: {type: [string, 'null'], format: uuid, description: Identifies the stream's contents}
         bytes: {type: [integer, 'null'], format: int64, description: "The volume's size"}
-        logicalBlockBytes: {type: [integer, 'null'], description: Of a volume that is made}
-        pool: {type: [string, 'null'], description: Of a volume that is made; the default one if absent}
-        base: {type: [string, 'null'], format: uuid, description: Id of the snapshot that the stream goes on from; absent if it is whole}
-        snapshot: {type: [string, 'null'], description: Name of the one that it brings}
-        resume: {type: [boolean, 'null'], description: Whether it goes on if it was begun}
-        encrypted: {type: [boolean, 'null'], description: 'The volume must be an encrypted one; it is made so if it is made'}
+        logicalBlockBytes: {type: [integer, 'null'], description: For a new volume}
+        pool: {type: [string, 'null'], description: For a new volume; the default pool if absent}
+        base: {type: [string, 'null'], format: uuid, description: Id of an incremental stream's base snapshot; absent for a full stream}
+        snapshot: {type: [string, 'null'], description: Name of the snapshot in the stream}
+        resume: {type: [boolean, 'null'], description: Whether to resume the import if it has already begun}
+        encrypted: {type: [boolean, 'null'], description: The volume must be encrypted; a new volume is created encrypted}
     Import:
       type: object
       required: [volume, stream, isReady, position]
       properties:
         volume: {type: string}
         stream: {type: string, format: uuid}
-        isReady: {type: boolean, description: Whether it takes data; until then the volume is compared with the base}
-        position: {type: integer, format: int64, description: 'Up to where all is written, or compared; in bytes'}
+        isReady: {type: boolean, description: Whether the import accepts data; until then the volume is being compared with the base}
+        position: {type: integer, format: int64, description: 'Offset in bytes up to which everything is written, or compared'}
     FinishImport:
       type: object
       additionalProperties: false
       properties:
         stream: {type: [string, 'null'], format: uuid}
         snapshot: {type: [string, 'null'], description: Name of a snapshot to take of the volume; absent for none}
-        id: {type: [string, 'null'], format: uuid, description: Of the contents of that snapshot}
+        id: {type: [string, 'null'], format: uuid, description: Id of that snapshot's contents}
     CreateSnapshot:
       type: object
       additionalProperties: false
       properties:
         volumes: {type: [array, 'null'], items: {type: string}}
-        name: {type: [string, 'null'], description: The same for all}
+        name: {type: [string, 'null'], description: The same name for all volumes}
     Rewind:
       type: object
       additionalProperties: false
       properties:
-        to: {type: [string, 'null'], description: 'A time by UTC, for example 2026-12-17T10:00:00Z'}
+        to: {type: [string, 'null'], description: 'A time in UTC, for example 2026-12-17T10:00:00Z'}
     Rewound:
       type: object
       required: [snapshot, created, kept]
       properties:
-        snapshot: {type: string, description: What the volume shows again}
+        snapshot: {type: string, description: The snapshot that was restored}
         created: {type: string, format: date-time}
-        kept: {type: string, description: The snapshot that keeps what it showed until now}
+        kept: {type: string, description: The snapshot with the volume's previous contents}
     Schedule:
       type: object
       required: [name, volumes, everySeconds, atSeconds, keep, done, next]
       properties:
-        name: {type: string, description: Begins the names of its snapshots}
+        name: {type: string, description: The prefix of its snapshots' names}
         volumes: {type: array, items: {type: string}}
         everySeconds: {type: integer, format: int64}
-        atSeconds: {type: integer, format: int64, description: 'How long after each full period, counted from midnight UTC'}
+        atSeconds: {type: integer, format: int64, description: Offset from the start of each period; periods are counted from midnight UTC}
         keep: {type: integer, description: How many of its snapshots each volume keeps}
-        done: {type: string, format: date-time, description: The newest point in time that is dealt with}
+        done: {type: string, format: date-time, description: The most recent scheduled time that has been processed}
         next: {type: string, format: date-time, description: When the next snapshot is due}
-        surplus: {type: [integer, 'null'], description: 'How many snapshots its volumes have beyond what it keeps; they are deleted when it takes its next one'}
+        surplus: {type: [integer, 'null'], description: Number of snapshots beyond the retention count; they are deleted when the next one is taken}
     SetSchedule:
       type: object
       additionalProperties: false
@@ -1866,31 +1886,31 @@ components:
       type: object
       additionalProperties: false
       properties:
-        name: {type: [string, 'null'], description: It stays if absent}
-        isProtected: {type: [boolean, 'null'], description: It stays if absent}
+        name: {type: [string, 'null'], description: Unchanged if absent}
+        isProtected: {type: [boolean, 'null'], description: Unchanged if absent}
     RollBack:
       type: object
       additionalProperties: false
       properties:
-        keep: {type: [string, 'null'], description: Name of the snapshot that keeps what the volume shows now; made of the time if absent}
+        keep: {type: [string, 'null'], description: Name of the snapshot that keeps the volume's current contents; generated from the time if absent}
     CloneVolume:
       type: object
       additionalProperties: false
       properties:
         name: {type: [string, 'null']}
-        anyHost: {type: [boolean, 'null'], description: Every host sees it}
+        anyHost: {type: [boolean, 'null'], description: Map the volume to every host}
         lun: {type: [integer, 'null'], description: 'With anyHost; the lowest free one if absent'}
     TrashedVolume:
       type: object
       required: [id, name, pool, bytes, labels, deleted, until]
       properties:
         id: {type: integer, format: int64}
-        name: {type: string, description: Others may have it}
+        name: {type: string, description: Not necessarily unique}
         pool: {type: string}
         bytes: {type: integer, format: int64}
         labels: {type: object, additionalProperties: {type: string}}
         deleted: {type: string, format: date-time}
-        until: {type: string, format: date-time, description: 'When it is deleted for good, to ten minutes'}
+        until: {type: string, format: date-time, description: 'When it will be deleted permanently, accurate to ten minutes'}
     RenameVolume:
       type: object
       additionalProperties: false
@@ -1905,39 +1925,39 @@ components:
       type: object
       additionalProperties: false
       properties:
-        name: {type: [string, 'null'], description: Its former one if absent}
+        name: {type: [string, 'null'], description: Its former name if absent}
     CreateVolume:
       type: object
       additionalProperties: false
       properties:
         name: {type: [string, 'null']}
-        size: {type: [string, 'null'], description: Such as 1GiB; or give bytes}
+        size: {type: [string, 'null'], description: For example 1GiB; or give bytes}
         bytes: {type: [integer, 'null'], format: int64}
         pool: {type: [string, 'null'], description: default if absent}
         chunkBytes: {type: [integer, 'null'], description: 'A power of two, 64 KiB to 16 MiB'}
         logicalBlockBytes: {type: [integer, 'null'], enum: [512, 4096, null]}
-        anyHost: {type: [boolean, 'null'], description: Every host sees it}
+        anyHost: {type: [boolean, 'null'], description: Map the volume to every host}
         lun: {type: [integer, 'null'], description: 'With anyHost; the lowest free one if absent'}
-        encrypted: {type: [boolean, 'null'], description: 'Encrypt what is stored of it, and of its clones'}
-        durability: {type: [string, 'null'], enum: [sync, replicated, null], description: 'When a write is acknowledged: on the stable storage of all replicas (the default), or when all have it in memory, and on stable storage after a flush'}
+        encrypted: {type: [boolean, 'null'], description: Encrypt the volume and its clones at rest}
+        durability: {type: [string, 'null'], enum: [sync, replicated, null], description: 'When a write is acknowledged: once it is on stable storage on all replicas (the default), or once all have it in memory, to reach stable storage at the next flush'}
     ResizeVolume:
       type: object
       additionalProperties: false
       properties:
-        size: {type: [string, 'null'], description: Such as 2GiB; or give bytes}
+        size: {type: [string, 'null'], description: For example 2GiB; or give bytes}
         bytes: {type: [integer, 'null'], format: int64}
-        shrink: {type: [boolean, 'null'], description: It may be smaller than now}
-        discardData: {type: [boolean, 'null'], description: 'With shrink: whatever lies beyond the new end; a dry run does not look for it either'}
+        shrink: {type: [boolean, 'null'], description: Allow a smaller size}
+        discardData: {type: [boolean, 'null'], description: 'With shrink: discard any data beyond the new end; a dry run does not check for it either'}
     VolumeSettings:
       type: object
       additionalProperties: false
       properties:
-        durability: {type: [string, 'null'], enum: [sync, replicated, null], description: 'sync: what is acknowledged is on stable storage; never back to replicated'}
+        durability: {type: [string, 'null'], enum: [sync, replicated, null], description: 'sync: acknowledged writes are on stable storage; cannot be changed back to replicated'}
     MoveVolume:
       type: object
       additionalProperties: false
       properties:
-        node: {type: [integer, 'null'], description: Its new owner}
+        node: {type: [integer, 'null'], description: The new owner}
     Moved:
       type: object
       required: [volume, from, to, accessEpoch]
@@ -1953,7 +1973,7 @@ components:
         generation: {type: integer, format: int64}
         type: {type: [string, 'null']}
         holder: {anyOf: [{$ref: '#/components/schemas/Registrant'}, {type: 'null'}]}
-        legacyNode: {type: [integer, 'null'], description: By which node a session holds it by RESERVE}
+        legacyNode: {type: [integer, 'null'], description: The node through which a session holds an SPC-2 RESERVE}
         registrants: {type: array, items: {$ref: '#/components/schemas/Registrant'}}
     Registrant:
       type: object
@@ -1967,7 +1987,7 @@ components:
       required: [volume, nodes, refused, ownerChanges, ingressSwitches]
       properties:
         volume: {type: string}
-        nodes: {type: array, items: {type: integer}, description: Those that answered}
+        nodes: {type: array, items: {type: integer}, description: The nodes that responded}
         refused: {type: integer, format: int64}
         ownerChanges: {type: array, items: {$ref: '#/components/schemas/OwnerChange'}}
         ingressSwitches: {type: array, items: {$ref: '#/components/schemas/IngressSwitch'}}
@@ -2019,7 +2039,7 @@ components:
         name: {type: string}
         chap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null]}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
-        nqns: {type: [array, 'null'], items: {type: string}, description: 'Other names, by which it connects with NVMe'}
+        nqns: {type: [array, 'null'], items: {type: string}, description: 'Additional names, with which it connects over NVMe'}
     CreateHost:
       type: object
       additionalProperties: false
@@ -2029,8 +2049,8 @@ components:
       type: object
       additionalProperties: false
       properties:
-        secret: {type: [string, 'null'], description: The host's}
-        mutualSecret: {type: [string, 'null'], description: "The target's, if the host may ask for it"}
+        secret: {type: [string, 'null'], description: The host's secret}
+        mutualSecret: {type: [string, 'null'], description: "The target's secret, for mutual CHAP"}
     Mapping:
       type: object
       required: [host, volume, lun]
@@ -2038,7 +2058,7 @@ components:
         host: {type: string}
         volume: {type: string}
         lun: {type: integer}
-        group: {type: [string, 'null'], description: The host group that it comes from}
+        group: {type: [string, 'null'], description: The host group that the mapping comes from}
     MapVolume:
       type: object
       additionalProperties: false
@@ -2071,10 +2091,10 @@ components:
       type: object
       additionalProperties: false
       properties:
-        by: {type: [integer, 'null'], description: The node that takes its place}
+        by: {type: [integer, 'null'], description: The node that replaces it}
     NodeSettings:
       type: object
       additionalProperties: false
       properties:
         weight: {type: [integer, 'null'], description: 0 for the capacity of its devices in GiB}
-        failureDomain: {type: [string, 'null'], description: Empty for the one of its configuration}
+        failureDomain: {type: [string, 'null'], description: Empty for the one in its configuration}

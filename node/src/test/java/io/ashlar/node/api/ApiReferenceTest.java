@@ -44,8 +44,8 @@ class ApiReferenceTest {
         contract.path("tags").forEach(this::writeTag);
         text.append("\n## Objects\n\n");
         writeParagraph(
-                "`?` marks what may be absent or null, `[ ]` a list, `{ }` values by name. Numbers"
-                        + " of bytes are whole.");
+                "`?` marks a field that may be absent or null, `[ ]` a list, and `{ }` a map. Byte"
+                        + " counts are integers.");
         contract.path("components").path("schemas").properties().forEach(this::writeObject);
         return text.toString();
     }
@@ -81,13 +81,13 @@ class ApiReferenceTest {
         String facts = "";
         JsonNode body = operation.path("requestBody");
         if (!body.isMissingNode()) {
-            facts += "Takes " + content(body) + ". ";
+            facts += "Request: " + content(body) + ". ";
         }
         for (Map.Entry<String, JsonNode> answer : operation.path("responses").properties()) {
             if (!answer.getKey().equals("default")) {
                 String status = answer.getKey().equals("200") ? "" : " " + answer.getKey();
                 String type = content(answer.getValue());
-                facts += "Answers" + status + (type.isEmpty() ? "" : " " + type) + ": ";
+                facts += "Returns" + status + (type.isEmpty() ? "" : " " + type) + ": ";
                 facts += answer.getValue().path("description").asString() + ". ";
             }
         }
