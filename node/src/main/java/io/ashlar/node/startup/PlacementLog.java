@@ -115,7 +115,7 @@ final class PlacementLog {
     private static void drain(String change, Map<NodeId, Integer> counts, StringJoiner parts) {
         counts.forEach((node, groups) ->
                 parts.add(
-                        "%s %s in %d %s"
+                        "%s %s in %s %s"
                                 .formatted(
                                         change, node, groups, groups == 1 ? "group" : "groups")));
         counts.clear();
