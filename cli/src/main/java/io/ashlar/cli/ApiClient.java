@@ -97,7 +97,7 @@ public final class ApiClient {
         return CliException.usage(
                 "'"
                         + text
-                        + "' is no address of a node; write for example 192.0.2.1:7480 or"
+                        + "' is not a node address; write for example 192.0.2.1:7480 or"
                         + " http://127.0.0.1:7480");
     }
 
@@ -119,7 +119,7 @@ public final class ApiClient {
             return MAPPER.treeToValue(json, type);
         } catch (JacksonException e) {
             throw CliException.failed(
-                    "the node answered what this version of 'ashlar' does not understand: "
+                    "this version of 'ashlar' does not understand the node's response: "
                             + e.getOriginalMessage());
         }
     }
@@ -167,8 +167,7 @@ public final class ApiClient {
         if (unanswered != null) {
             throw CliException.failed(
                     unanswered
-                            + ": nobody knows whether the change was made; look before you try"
-                            + " again");
+                            + ": the change may or may not have been made; check before you retry");
         }
         if (refused != null) {
             return body(refused); // says why
@@ -247,7 +246,7 @@ public final class ApiClient {
                 response.uri()
                         + " answered "
                         + response.statusCode()
-                        + ", which is not what a node of Ashlar says; check the address");
+                        + ", which is not an Ashlar response; check the address");
     }
 
     private CliException unreachable(List<String> silent) {

@@ -24,7 +24,7 @@ final class CapacityText {
                             capacity.silent().stream()
                                     .map(String::valueOf)
                                     .collect(Collectors.joining(", ")))
-                    .append(" do not answer; nothing of them is counted\n");
+                    .append(" do not answer, and are not counted\n");
         }
         Table pools =
                 new Table("POOL", "COPIES", "USED ABOUT", "PROMISED", "OF IT TRASH", "CAN TAKE");

@@ -73,7 +73,8 @@ public final class Caution {
         if (console == null || !console.isTerminal()) {
             if (deed.deletes()) {
                 throw CliException.failed(
-                        "not done, since nobody can be asked; say --yes to " + deed.what());
+                        "not done, since there is no terminal to confirm on; pass --yes to "
+                                + deed.what());
             }
             return;
         }

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * apart is refused with the command line that does; it works as it is printed.
  */
 final class DiskImage {
-    private static final String OR_PLAIN =
-            "; if the volume is to have just these bytes, add --plain";
+    private static final String OR_PLAIN = "; to import these bytes as raw data, add --plain";
 
     private static final Duration SCAN_MAX = Duration.ofSeconds(5);
     private static final int PIECE_BYTES = 1 << 20;
@@ -84,7 +83,8 @@ final class DiskImage {
                     name
                             + " is "
                             + kind.words()
-                            + ", which no pipe can carry; write it to a file, and import that"
+                            + ", which cannot be read from a pipe; write it to a file, and import"
+                            + " that"
                             + OR_PLAIN);
         }
         if (kind.way() == ImageKind.Way.ARCHIVE) {
@@ -92,7 +92,7 @@ final class DiskImage {
                     name
                             + " is "
                             + kind.words()
-                            + ", and no disk; unpack it, and import the disk that is in it: "
+                            + ", not a disk; unpack it, and import the disk that is in it: "
                             + kind.program()
                             + " "
                             + TypedCommand.quote(file.toString())
@@ -111,11 +111,10 @@ final class DiskImage {
                 || footer.bytes() >= bytes - VhdFooter.BYTES / 2) {
             throw CliException.failed(
                     name
-                            + " ends as a VHD image does, but its beginning is missing; copy it"
-                            + " again"
+                            + " has a VHD footer, but its beginning is missing; copy it again"
                             + OR_PLAIN);
         }
-        tell("a fixed VHD image; what it ends with is left out" + OR_PLAIN);
+        tell("a fixed VHD image; its footer is left out" + OR_PLAIN);
         return new PlainContents(
                 name,
                 footer.bytes(),
@@ -182,7 +181,7 @@ final class DiskImage {
         String how;
         if (inner == ImageKind.TAR) {
             how =
-                    "and no disk; unpack it, and import the disk that is in it: "
+                    "not a disk; unpack it, and import the disk that is in it: "
                             + unpack
                             + " | tar -xvkf -";
         } else if (inner != null && file != null) {

@@ -138,7 +138,7 @@ final class Export {
             }
             return summary + stays(snapshot);
         } catch (IOException e) {
-            throw CliException.failed("standard output takes no more: " + e.getMessage());
+            throw CliException.failed("cannot write to standard output: " + e.getMessage());
         } finally {
             if (goes) {
                 removeHook(atEnd);
@@ -158,7 +158,7 @@ final class Export {
 
     Result toFile(Path file) {
         if (Files.exists(file)) {
-            throw CliException.failed(file + " is there already; remove it, or name another file");
+            throw CliException.failed(file + " already exists; remove it, or name another file");
         }
         FileTrouble.checkDirectoryOf(file);
         if (format == Format.qcow2) {
@@ -169,8 +169,8 @@ final class Export {
         if (begun == null && !resume && Files.exists(part)) {
             throw CliException.failed(
                     part
-                            + " is of an export that was interrupted; go on with --resume, or"
-                            + " remove it to begin anew");
+                            + " is from an interrupted export; continue with --resume, or remove"
+                            + " it to start over");
         }
         SnapshotName snapshot =
                 begun != null
@@ -248,7 +248,7 @@ final class Export {
 
     private void tellHowToGoOn(SnapshotName snapshot, boolean isOwn) {
         err.println(
-                "ashlar: not finished; the same command with --resume goes on"
+                "ashlar: not finished; repeat the command with --resume to continue"
                         + (isOwn
                                 ? ", or delete snapshot " + snapshot + ", which was taken for it"
                                 : ""));
@@ -336,7 +336,7 @@ final class Export {
         try {
             Begun begun = format == Format.stream ? begunStream(part) : begunRaw(part);
             if (begun == null) {
-                err.println("ashlar: " + part + " had hardly begun, and is begun anew");
+                err.println("ashlar: " + part + " had hardly begun, so the export starts over");
                 err.flush();
             }
             if (begun != null && named != null && !named.equals(begun.snapshot())) {
@@ -353,7 +353,7 @@ final class Export {
 
     private static CliException damaged(Path part, @Nullable String why) {
         return CliException.failed(
-                "nobody can go on with " + part + ": " + why + "; remove it, and begin anew");
+                "cannot resume " + part + ": " + why + "; remove it, and start over");
     }
 
     /** Null if it had hardly begun, so that it begins anew. */
@@ -386,7 +386,9 @@ final class Export {
                 reader.unseal(StreamKeys.open(client, header.key().get()));
             } else if (isEncrypted() && !clear) {
                 throw CliException.failed(
-                        part + " is in clear; go on with --clear, or remove it, and begin anew");
+                        part
+                                + " is unencrypted; continue with --clear, or remove it and start"
+                                + " over");
             }
             long position = 0;
             boolean isWhole = false;
@@ -433,9 +435,9 @@ final class Export {
             err.println(
                     "ashlar: volume "
                             + volume
-                            + " is encrypted, and "
+                            + " is encrypted, but "
                             + file
-                            + " has its contents in clear; '--format stream' seals them");
+                            + " has its contents unencrypted; '--format stream' encrypts them");
             err.flush();
         }
     }

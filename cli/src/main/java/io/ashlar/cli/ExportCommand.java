@@ -80,7 +80,7 @@ final class ExportCommand implements Runnable {
     public void run() {
         Format wanted = format != null ? format : from != null ? Format.stream : Format.raw;
         if (from != null && wanted != Format.stream) {
-            throw connection.usage("--from goes with --format stream only");
+            throw connection.usage("--from requires --format stream");
         }
         if (file.equals("-") && (resume || wanted == Format.qcow2)) {
             throw connection.usage(

@@ -80,11 +80,12 @@ final class Help {
     private static String withoutTypes(String message) {
         return message.replaceFirst(
                         "(?s): cannot convert ('.*') to [\\w. ]*UUID \\(.*",
-                        ": $1 is no id, such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8")
+                        ": $1 is not an id, such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8")
                 .replaceFirst(
                         "(?s): cannot convert ('.*') to [\\w. ]+ \\(.*", ": $1 is not understood")
-                .replaceFirst(" is not an? (int|long|short|Integer|Long)$", " is no whole number")
-                .replaceFirst(" is not an? (double|float)$", " is no number");
+                .replaceFirst(
+                        " is not an? (int|long|short|Integer|Long)$", " is not a whole number")
+                .replaceFirst(" is not an? (double|float)$", " is not a number");
     }
 
     /** What is wrong, in words that name it. */

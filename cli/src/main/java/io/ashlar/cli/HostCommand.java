@@ -133,7 +133,7 @@ final class HostCommand {
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
         caution.change(
                 connection,
-                new Caution.Deed("forget host " + host + " and its secrets", false),
+                new Caution.Deed("delete host " + host + " and its secrets", false),
                 "DELETE",
                 PATH + ApiClient.segment(host),
                 null,

@@ -176,7 +176,7 @@ final class Import {
                 }
             }
             if (in.read() >= 0) {
-                throw new WireFormatException("something follows after its end");
+                throw new WireFormatException("there is data after its end");
             }
             writer.finish();
         } catch (EOFException e) {
@@ -184,7 +184,8 @@ final class Import {
             if (isPipe) {
                 tellHowToGoOn();
                 throw CliException.failed(
-                        "the stream broke off; volume " + wanted.volume() + " shows nothing of it");
+                        "the stream is truncated; none of it was applied to volume "
+                                + wanted.volume());
             }
             cancel();
             throw refused(name, e);
@@ -302,9 +303,9 @@ final class Import {
         Long wished = wanted.bytes();
         if (wished != null && came < wished && contents.bytes() < 0 && !wanted.isZeroRest()) {
             throw CliException.failed(
-                    "%s ended after %s bytes, and --size says %s, so it broke off; send all of it"
+                    "%s ended after %s bytes, and --size says %s, so it is truncated; send all"
                                     .formatted(contents.name(), came, wished)
-                            + " again, or add --zero-rest if that was all");
+                            + " of it again, or add --zero-rest if that was all");
         }
     }
 
@@ -369,9 +370,9 @@ final class Import {
                 && !wanted.isPlain()
                 && VhdFooter.atEndOf(last) != null) {
             throw new WireFormatException(
-                    "it is a fixed VHD image, which no pipe can carry; write it to a file, and"
-                            + " import that, or add --plain if the volume is to have just these"
-                            + " bytes");
+                    "it is a fixed VHD image, which cannot be read from a pipe; write it to a"
+                            + " file, and import that, or add --plain to import these bytes as"
+                            + " raw data");
         }
     }
 
@@ -456,10 +457,10 @@ final class Import {
         err.println(
                 "ashlar: not finished, and no host can use volume "
                         + wanted.volume()
-                        + " until it is; the same command with --resume goes on, 'ashlar volume"
-                        + " import --cancel "
+                        + " until it is; repeat the command with --resume to continue, or cancel"
+                        + " it with 'ashlar volume import --cancel "
                         + wanted.volume()
-                        + "' gives it up");
+                        + "'");
         err.flush();
     }
 }

@@ -128,19 +128,19 @@ final class ImportCommand implements Runnable {
             throw CliException.failed(
                     "nothing is being imported into volume "
                             + name
-                            + "; 'ashlar volume show' tells of imports");
+                            + "; 'ashlar volume show' shows imports");
         }
         // One that was there has the snapshot that the import goes on from.
         boolean isNew = client.get("/v1/snapshots?volume=" + ApiClient.segment(name)).isEmpty();
         String what =
-                "give up the import into volume %s, which has come to %s of %s%s"
+                "cancel the import into volume %s, which has reached %s of %s%s"
                         .formatted(
                                 name,
                                 ByteSize.format(position),
                                 ByteSize.format(seen.bytes()),
                                 isNew
-                                        ? ", and delete the volume, which was made for it"
-                                        : "; the volume shows again what it did before");
+                                        ? ", and delete the volume, which was created for it"
+                                        : "; the volume reverts to its previous contents");
         caution.change(
                 connection,
                 new Caution.Deed(what, true),
@@ -151,8 +151,8 @@ final class ImportCommand implements Runnable {
                         "the import into volume "
                                 + name
                                 + (isNew
-                                        ? " is given up, and the volume is gone\n"
-                                        : " is given up\n"));
+                                        ? " is cancelled, and the volume is deleted\n"
+                                        : " is cancelled\n"));
     }
 
     private @Nullable Long bytes() {

@@ -94,9 +94,9 @@ final class KeyCommand {
                 json,
                 () -> {
                     var done = Views.of(json, ClusterSchemas.KeysRotated.class);
-                    return "all is sealed with key "
+                    return "everything is encrypted with key "
                             + done.key()
-                            + "; new are "
+                            + "; re-encrypted "
                             + done.volumes()
                             + " volumes' keys and "
                             + done.hosts()

@@ -110,8 +110,7 @@ public final class Main implements Runnable {
         CommandLine command = exception.getCommandLine();
         PrintWriter err = command.getErr();
         err.println("ashlar: " + Help.reason(exception));
-        err.println(
-                "Try '" + command.getCommandSpec().qualifiedName() + " --help' for what it takes.");
+        err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
         return CliException.EXIT_USAGE;
     }
 

@@ -64,10 +64,10 @@ final class PatientClient {
             }
             if (attempt == nodes.size() + 1) {
                 throw CliException.failed(
-                        "what "
+                        "responses from "
                                 + response.uri()
-                                + " answers is damaged on its way, again and again; check the"
-                                + " network and this machine's memory");
+                                + " are repeatedly corrupted in transit; check the network and"
+                                + " this machine's memory");
             }
             preferred.incrementAndGet();
         }

@@ -14,8 +14,8 @@ import tools.jackson.databind.JsonNode;
 final class PoolCommand {
     private static final String PATH = "/v1/pools";
     private static final String COMPRESSION =
-            "lz4: what repeats itself takes less room on the disks, often a third less; encrypted"
-                    + " volumes do not shrink. none: the default.";
+            "lz4: compressible data takes less disk space, often a third less; encrypted volumes"
+                    + " do not compress. none: the default.";
 
     @Command(
             name = "create",

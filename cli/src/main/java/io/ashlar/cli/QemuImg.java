@@ -60,7 +60,7 @@ final class QemuImg {
         try {
             return diskBytes(image, format, MAPPER.readTree(told));
         } catch (JacksonException e) {
-            throw new IOException("qemu-img tells of it what nobody understands", e);
+            throw new IOException("qemu-img's description of it cannot be parsed", e);
         }
     }
 
@@ -82,9 +82,9 @@ final class QemuImg {
             if (!other.isEmpty() && !other.equals(name(image)) && !isExtent(image, format, other)) {
                 throw CliException.failed(
                         image
-                                + " is only a part: it rests on "
+                                + " is incomplete: it depends on the file "
                                 + other
-                                + "; if you trust both, make one of them: qemu-img convert -f "
+                                + "; if you trust both, merge them: qemu-img convert -f "
                                 + format
                                 + " -O qcow2 "
                                 + TypedCommand.quote(image.toString())

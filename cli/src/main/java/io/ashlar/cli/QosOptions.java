@@ -40,7 +40,7 @@ final class QosOptions {
         }
         if (iops != null && iops <= 0) {
             throw connection.usage(
-                    "--iops " + iops + " lets nothing pass; --none takes limits away");
+                    "--iops " + iops + " would block all I/O; --none removes the limits");
         }
         if (isNone) {
             JsonNode json = connection.client().change("DELETE", path + "/qos", null);

@@ -63,11 +63,11 @@ final class RewindCommand implements Callable<Integer> {
         caution.change(
                 connection,
                 new Caution.Deed(
-                        "replace what volume "
+                        "roll volume "
                                 + name
-                                + " shows by its newest snapshot up to "
+                                + " back to its newest snapshot up to "
                                 + time
-                                + ", under the hosts that use it",
+                                + ", even if hosts are using it",
                         true),
                 "POST",
                 "/v1/volumes/" + ApiClient.segment(name) + "/rewind",

@@ -130,7 +130,7 @@ final class ScrubCommand {
                                             .append(problem)
                                             .append('\n'));
                     for (ClusterSchemas.Lost lost : node.unrecoverable()) {
-                        text.append("no copy is intact: ")
+                        text.append("no replica is intact: ")
                                 .append(lost.bytes())
                                 .append(" bytes at ")
                                 .append(lost.offset())

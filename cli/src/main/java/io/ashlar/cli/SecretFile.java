@@ -49,7 +49,7 @@ final class SecretFile {
                             + ChapSecrets.BYTES_MIN
                             + " to "
                             + ChapSecrets.BYTES_MAX
-                            + " printable ASCII letters without spaces");
+                            + " printable ASCII characters without spaces");
         }
         return secret;
     }

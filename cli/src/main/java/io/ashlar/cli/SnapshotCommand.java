@@ -174,7 +174,7 @@ final class SnapshotCommand {
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
         caution.change(
                 connection,
-                new Caution.Deed("delete snapshot " + which + " for good", true),
+                new Caution.Deed("delete snapshot " + which + " permanently", true),
                 "DELETE",
                 which.path(),
                 null,
@@ -204,11 +204,11 @@ final class SnapshotCommand {
         caution.change(
                 connection,
                 new Caution.Deed(
-                        "replace what volume "
+                        "roll volume "
                                 + which.volume()
-                                + " shows by snapshot "
+                                + " back to snapshot "
                                 + which.name()
-                                + ", under the hosts that use it",
+                                + ", even if hosts are using it",
                         true),
                 "POST",
                 which.path() + "/rollback",

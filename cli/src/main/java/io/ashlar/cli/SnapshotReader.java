@@ -83,7 +83,7 @@ final class SnapshotReader {
             sink.zeros(piece.offset(), piece.length());
         } else if (data.length() != piece.length()) {
             throw CliException.failed(
-                    "%s has %s bytes at %s, not %s; it cannot be what it was; begin anew"
+                    "%s has %s bytes at %s, not %s; it must have changed; start over"
                             .formatted(snapshot, data.length(), piece.offset(), piece.length()));
         } else {
             give(piece.offset(), data);

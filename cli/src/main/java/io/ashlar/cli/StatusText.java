@@ -27,7 +27,7 @@ public final class StatusText {
         if (!status.inTouch()) {
             text.append(" (node ")
                     .append(status.respondent())
-                    .append(" does not hear of a leader; what follows may be old)");
+                    .append(" has no contact with a leader; what follows may be stale)");
         }
         text.append('\n');
         text.append("target    ").append(status.target()).append('\n');

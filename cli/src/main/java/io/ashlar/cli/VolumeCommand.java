@@ -71,7 +71,7 @@ final class VolumeCommand {
                                             + " next flush.")
                     @Nullable String durability) {
         if (lun != null && !anyHost) {
-            throw connection.usage("--lun goes with --any-host; or use 'ashlar volume map'");
+            throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
         var request =
                 new VolumeSchemas.CreateVolume(
@@ -93,7 +93,7 @@ final class VolumeCommand {
     private static String seenBy(JsonNode made) {
         Integer lun = Views.of(made, VolumeSchemas.Volume.class).anyHostLun();
         return lun == null
-                ? "; 'ashlar volume map' shows it to hosts\n"
+                ? "; 'ashlar volume map' maps it to hosts\n"
                 : "; any host sees it as LUN " + lun + "\n";
     }
 
@@ -121,7 +121,7 @@ final class VolumeCommand {
                                             + " volume flatten'.")
                     boolean flatten) {
         if (lun != null && !anyHost) {
-            throw connection.usage("--lun goes with --any-host; or use 'ashlar volume map'");
+            throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
         JsonNode made =
                 connection
@@ -248,7 +248,7 @@ final class VolumeCommand {
                     boolean discardData,
             @Mixin Caution caution) {
         if (discardData && !shrink) {
-            throw connection.usage("--discard-data goes with --shrink");
+            throw connection.usage("--discard-data requires --shrink");
         }
         String path = PATH + ApiClient.segment(name);
         var request =
@@ -307,7 +307,7 @@ final class VolumeCommand {
                 new Caution.Deed(
                         "delete volume "
                                 + name
-                                + (isFinal ? " with all its contents, for good" : "")
+                                + (isFinal ? " with all its contents, permanently" : "")
                                 + (caution.isTold() ? seenBy(connection, name) : ""),
                         true),
                 "DELETE",
@@ -367,9 +367,7 @@ final class VolumeCommand {
                     return "volume "
                             + restored.name()
                             + " is back"
-                            + (seenBy.isEmpty()
-                                    ? "; 'ashlar volume map' shows it to hosts"
-                                    : seenBy)
+                            + (seenBy.isEmpty() ? "; 'ashlar volume map' maps it to hosts" : seenBy)
                             + "\n";
                 });
     }
@@ -383,11 +381,11 @@ final class VolumeCommand {
             @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume) {
         caution.change(
                 connection,
-                new Caution.Deed("delete the contents of volume " + volume + " for good", true),
+                new Caution.Deed("delete the contents of volume " + volume + " permanently", true),
                 "DELETE",
                 TRASH + "/" + ApiClient.segment(volume),
                 null,
-                _ -> "volume " + volume + " is deleted for good\n");
+                _ -> "volume " + volume + " is deleted permanently\n");
     }
 
     @Command(name = "rename", description = "Rename a volume; hosts are not affected.")
@@ -428,7 +426,7 @@ final class VolumeCommand {
             for (String label : labels) {
                 int equals = label.indexOf('=');
                 if (equals <= 0) {
-                    throw connection.usage("'" + label + "' is no label; write KEY=VALUE");
+                    throw connection.usage("'" + label + "' is not a label; write KEY=VALUE");
                 }
                 changes.put(label.substring(0, equals), label.substring(equals + 1));
             }

@@ -56,7 +56,7 @@ class CommandLineTest {
              "health": "DEGRADED", "respondent": 1, "inTouch": true, "leader": 1, "term": 4, "index": 7,
              "nodes": [%s], "pools": [],
              "placementGroups": {"total": 64, "healthy": 60, "degraded": 4, "unavailable": 0,
-                                 "reasons": {"2 of 3 copies in sync": 4}},
+                                 "reasons": {"2 of 3 replicas in sync": 4}},
              "volumes": [%s], "space": {"capacityBytes": 3145728, "usedBytes": 12288},
              "warnings": ["node 2: device 7 is nearly full"],
              "jobs": [{"id": 7, "kind": "REBALANCE", "state": "PAUSED", "done": 3, "total": 9,
@@ -163,9 +163,9 @@ class CommandLineTest {
         assertThat(ashlar("volume", "rename", "a", "b", "c")).isEqualTo(2);
         assertThat(err.toString()).contains("'c' is more than this command takes");
         assertThat(ashlar("volume", "label", "demo", "gold")).isEqualTo(2);
-        assertThat(err.toString()).contains("'gold' is no label; write KEY=VALUE");
+        assertThat(err.toString()).contains("'gold' is not a label; write KEY=VALUE");
         assertThat(ashlar("volume", "qos", "demo", "--iops", "0")).isEqualTo(2);
-        assertThat(err.toString()).contains("--none takes limits away");
+        assertThat(err.toString()).contains("--none removes the limits");
         assertThat(requests).isEmpty();
     }
 
@@ -190,7 +190,7 @@ class CommandLineTest {
                 .contains("health    degraded")
                 .contains("leader    node 1")
                 .contains("64: 60 healthy, 4 degraded, 0 unavailable")
-                .contains("4: 2 of 3 copies in sync")
+                .contains("4: 2 of 3 replicas in sync")
                 .contains("WARNING   node 2: device 7 is nearly full")
                 .contains("job       7: rebalance, paused, 3 of 9 groups")
                 .contains("1     up, leads  no     rack-1  0       127.0.0.1:3260  22")
@@ -483,7 +483,7 @@ class CommandLineTest {
     void wrongValuesAreToldWithoutNamesOfTypes(String line) {
         assertThat(ashlar(line.split(" "))).isEqualTo(2);
         assertThat(err.toString())
-                .containsPattern("'(nosuch|x)' is no (id|whole number)")
+                .containsPattern("'(nosuch|x)' is not (an id|a whole number)")
                 .doesNotContain("java", "UUID", " int");
     }
 
@@ -656,7 +656,7 @@ class CommandLineTest {
     @Test
     void deleteSaysWhenItIsForGoodAndWhoSeesIt() {
         assertThat(ashlar("volume", "delete", "demo", "--dry-run", "--api", api)).isZero();
-        assertThat(out.toString()).doesNotContain("for good").contains("mapped to every host");
+        assertThat(out.toString()).doesNotContain("permanently").contains("mapped to every host");
         String mappings =
                 """
                 "mappings": [{"host": "iqn.a", "volume": "demo", "lun": 1},
@@ -665,7 +665,8 @@ class CommandLineTest {
         answers.put("/v1/volumes/demo", VOLUME.replace("\"mappings\": []", mappings));
         answers.put("/v1/settings", "{\"trashSeconds\": 0}");
         assertThat(ashlar("volume", "delete", "demo", "--dry-run", "--api", api)).isZero();
-        assertThat(out.toString()).contains("for good", "every host, host group esx, host iqn.a");
+        assertThat(out.toString())
+                .contains("permanently", "every host, host group esx, host iqn.a");
     }
 
     /** Protects snapshots and volumes of a schedule from a line that was meant for another one. */

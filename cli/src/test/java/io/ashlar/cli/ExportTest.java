@@ -96,7 +96,7 @@ class ExportTest {
                     .isEqualTo(1);
             assertThat(cluster.err.toString())
                     .contains("remove " + file("db.img.part"), "without --resume")
-                    .doesNotContain("goes on");
+                    .doesNotContain("--resume to continue");
         }
     }
 
@@ -179,7 +179,7 @@ class ExportTest {
         cluster.volumes.put(
                 "db", "{\"name\": \"db\", \"logicalBlockBytes\": 512, \"encrypted\": true}");
         assertThat(cluster.ashlar("volume", "export", "db@monday", file("raw"))).isZero();
-        assertThat(cluster.err.toString()).contains("db is encrypted", "in clear");
+        assertThat(cluster.err.toString()).contains("db is encrypted", "unencrypted");
         assertThat(
                         cluster.ashlar(
                                 "volume",

@@ -32,7 +32,7 @@ class ImagesIT {
 
     /** The command line that a refusal advises. */
     private static final Pattern ADVICE =
-            Pattern.compile("(?:on its way|in it|first|in a file|of them): (.*?)(?:; |\\n)");
+            Pattern.compile("(?:on its way|in it|first|in a file|merge them): (.*?)(?:; |\\n)");
 
     @TempDir private Path files;
     private FakeCluster cluster;

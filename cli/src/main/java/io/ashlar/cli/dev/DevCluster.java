@@ -256,7 +256,7 @@ final class DevCluster {
             }
             if (System.nanoTime() - deadline > 0) {
                 throw CliException.failed(
-                        "node %s runs and is not up after %s s; its last words:\n%s\n%s"
+                        "node %s is running but not up after %s s; the end of its log:\n%s\n%s"
                                 .formatted(
                                         node.number(),
                                         seconds,
@@ -283,7 +283,7 @@ final class DevCluster {
         return CliException.failed(
                 "node "
                         + node.number()
-                        + " has ended; its last words:\n"
+                        + " has exited; the end of its log:\n"
                         + node.lastWords()
                         + "\nThe whole log is in "
                         + node.log());
@@ -346,7 +346,7 @@ final class DevCluster {
                     .forEach((why, count) -> message.append("\n  ").append(count + ": " + why));
         }
         for (DevNode node : suspects) {
-            message.append("\nLast words of node ")
+            message.append("\nEnd of the log of node ")
                     .append(node.number())
                     .append(" (")
                     .append(node.log())

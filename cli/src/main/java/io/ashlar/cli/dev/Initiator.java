@@ -173,7 +173,7 @@ final class Initiator implements AutoCloseable {
                             header.getShort(36) & 0xFFFF));
         }
         if ((header.get(1) & FINAL) == 0) {
-            throw new IOException("the target wants more than a login without a secret");
+            throw new IOException("the target requires authentication");
         }
         Map<String, String> answers = new HashMap<>();
         String answer = new String(data, 0, dataBytes, StandardCharsets.US_ASCII);

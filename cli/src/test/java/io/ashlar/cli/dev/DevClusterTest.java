@@ -87,7 +87,7 @@ class DevClusterTest {
         cluster.start(node, "64m", List.of("-XX:NoSuchOption"));
         assertThatThrownBy(() -> cluster.awaitUp(node, false, 60))
                 .isInstanceOf(CliException.class)
-                .hasMessageContaining("node 1 has ended")
+                .hasMessageContaining("node 1 has exited")
                 .hasMessageContaining("NoSuchOption");
     }
 

@@ -70,9 +70,9 @@ final class AdministrationRules {
                             + command.status()
                             + " and "
                             + command.answer().length()
-                            + " letters; only what was done is remembered, up to "
+                            + " characters; only successful answers are remembered, up to "
                             + Limits.ANSWER_MAX
-                            + " letters");
+                            + " characters");
         }
         DoneRequest known = known(state, request);
         if (known != null && known.status() != 0) {
@@ -107,7 +107,7 @@ final class AdministrationRules {
                     Reason.INVALID,
                     "the key of a request has up to "
                             + Limits.REQUEST_KEY_MAX
-                            + " printable ASCII letters without spaces; use a random UUID");
+                            + " printable ASCII characters without spaces; use a random UUID");
         }
         if (request.address().length() > Limits.ADDRESS_MAX
                 || request.user().length() > Limits.NAME_MAX
@@ -116,9 +116,9 @@ final class AdministrationRules {
                 || request.step() < 0) {
             return step.rejected(
                     Reason.INVALID,
-                    "a request is told in up to "
+                    "a request is described in up to "
                             + Limits.AUDIT_TEXT_MAX
-                            + " letters; cut it short");
+                            + " characters; shorten it");
         }
         DoneRequest known = known(step.state(), request);
         if (known != null && known.digest() != request.digest()) {

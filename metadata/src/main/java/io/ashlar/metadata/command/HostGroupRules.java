@@ -58,9 +58,9 @@ final class HostGroupRules {
                     Reason.IN_USE,
                     "host group "
                             + group.name()
-                            + " still shows "
+                            + " still has "
                             + group.volumes().size()
-                            + " volumes to its hosts; unmap them from the group first");
+                            + " volumes mapped; unmap them from the group first");
         }
         TreeMap<String, HostGroup> left = new TreeMap<>(state.hostGroups());
         left.remove(group.name());
@@ -100,7 +100,7 @@ final class HostGroupRules {
                         Reason.EXISTS,
                         "host group "
                                 + group.name()
-                                + " shows "
+                                + " maps "
                                 + state.nameOf(entry.getValue())
                                 + " as LUN "
                                 + entry.getKey()
@@ -165,7 +165,7 @@ final class HostGroupRules {
                                 Reason.EXISTS,
                                 "host group "
                                         + group.name()
-                                        + " shows volume "
+                                        + " maps volume "
                                         + volume.name()
                                         + " as LUN "
                                         + lun

@@ -35,9 +35,9 @@ final class HostRules {
                     Reason.INVALID,
                     "host "
                             + Names.quoted(host)
-                            + " is no initiator name; use 1 to "
+                            + " is not an initiator name; use 1 to "
                             + Limits.HOST_MAX
-                            + " printable ASCII letters, such as iqn.2026-01.com.example:host1");
+                            + " printable ASCII characters, such as iqn.2026-01.com.example:host1");
         }
         if (state.hosts().containsKey(host)) {
             return step.applied(state);
@@ -108,8 +108,8 @@ final class HostRules {
             return step.rejected(
                     Reason.INVALID,
                     Names.quoted(nqn)
-                            + " is no NQN; copy what the host has in /etc/nvme/hostnqn, such as"
-                            + " nqn.2014-08.org.nvmexpress:uuid:...");
+                            + " is not an NQN; copy what the host has in /etc/nvme/hostnqn, such"
+                            + " as nqn.2014-08.org.nvmexpress:uuid:...");
         }
         if (nqns.containsKey(nqn) || state.hosts().containsKey(nqn)) {
             return nameOfAnother(step, nqn);
@@ -121,7 +121,7 @@ final class HostRules {
                             + command.host()
                             + " has "
                             + Limits.NQNS_PER_HOST_MAX
-                            + " NQNs already; take one away");
+                            + " NQNs already; remove one");
         }
         nqns.put(nqn, command.host());
         return step.applied(state.withNqns(nqns));
@@ -133,7 +133,7 @@ final class HostRules {
                 Reason.EXISTS,
                 host.equals(name)
                         ? name + " is a host of its own; delete that first"
-                        : name + " is an NQN of host " + host + "; take it away there first");
+                        : name + " is an NQN of host " + host + "; remove it there first");
     }
 
     static Result delete(Step step, Command.DeleteHost command) {
@@ -344,7 +344,7 @@ final class HostRules {
             if (volume != null) {
                 return "host group "
                         + group.name()
-                        + " shows "
+                        + " maps "
                         + state.nameOf(volume)
                         + " as LUN "
                         + lun;

@@ -60,7 +60,7 @@ final class ImportRules {
                         "volume "
                                 + volume.name()
                                 + " is being imported; finish that with 'ashlar volume import"
-                                + " --resume', or give it up with --cancel")
+                                + " --resume', or cancel it with --cancel")
                 : null;
     }
 
@@ -85,7 +85,7 @@ final class ImportRules {
 
     private static Result over(Step step) {
         return step.rejected(
-                Reason.NOT_FOUND, "this stream is not being imported; begin the import anew");
+                Reason.NOT_FOUND, "this stream is not being imported; restart the import");
     }
 
     /** All of it has come: from here on it is seen. */
@@ -102,7 +102,9 @@ final class ImportRules {
         if (!running.isChecked()) {
             return step.rejected(
                     Reason.INVALID,
-                    "volume " + volume.name() + " was not compared with the base; begin anew");
+                    "volume "
+                            + volume.name()
+                            + " was not compared with the base; restart the import");
         }
         ImportBook ended = state.imports().ended(volume.id());
         if (command.snapshot().isEmpty()) {

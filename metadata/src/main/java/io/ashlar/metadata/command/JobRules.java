@@ -143,7 +143,7 @@ final class JobRules {
                     Reason.INVALID,
                     "volume "
                             + volume.name()
-                            + " rests on no other volume or snapshot; there is nothing to copy");
+                            + " depends on no other volume or snapshot; there is nothing to copy");
         }
         Result refusal = PoolMoveRules.underWay(step, volume);
         return refusal != null

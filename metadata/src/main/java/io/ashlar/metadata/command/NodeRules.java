@@ -23,7 +23,7 @@ final class NodeRules {
         UUID id = command.clusterId();
         if (id.getMostSignificantBits() == 0 && id.getLeastSignificantBits() == 0) {
             return step.rejected(
-                    Reason.INVALID, "the zero UUID cannot name a cluster; draw a random one");
+                    Reason.INVALID, "the zero UUID cannot name a cluster; generate a random one");
         }
         if (!state.isInitialized()) {
             return step.applied(state.withClusterId(id));
@@ -62,7 +62,7 @@ final class NodeRules {
         if (badAddress != null) {
             return step.rejected(
                     Reason.INVALID,
-                    node.id() + ": " + Names.quoted(badAddress) + " is no host:port address");
+                    node.id() + ": " + Names.quoted(badAddress) + " is not a host:port address");
         }
         List<DeviceId> devices = node.devices();
         if (devices.size() > Limits.DEVICES_PER_NODE_MAX) {
@@ -78,7 +78,7 @@ final class NodeRules {
                 return step.rejected(
                         Reason.INVALID,
                         node.id()
-                                + " tells a device of "
+                                + " reports a device of "
                                 + bytes
                                 + " bytes; upgrade the node, or correct 'limits.deviceBytes'");
             }
@@ -95,8 +95,8 @@ final class NodeRules {
                                         + node.id()
                                         + " belongs to "
                                         + other.id()
-                                        + "; a copied disk must be formatted anew, a moved one"
-                                        + " first taken out there");
+                                        + "; a copied disk must be reformatted, a moved one first"
+                                        + " removed there");
                     }
                 }
             }
@@ -113,8 +113,8 @@ final class NodeRules {
             return step.rejected(
                     Reason.NOT_FOUND,
                     node.id()
-                            + " was removed from the cluster; to take it in again, empty its"
-                            + " metadata and data directories first");
+                            + " was removed from the cluster; to rejoin, empty its metadata and"
+                            + " data directories first");
         }
         return register(step, new Command.RegisterNode(node));
     }
@@ -183,7 +183,7 @@ final class NodeRules {
     }
 
     private static String noDomain(String label) {
-        return "failure domain " + Names.quoted(label) + " is no name; " + Names.NAME_RULE;
+        return "failure domain " + Names.quoted(label) + " is not a valid name; " + Names.NAME_RULE;
     }
 
     private static Result noNode(Step step, NodeId node) {

@@ -53,8 +53,7 @@ final class PoolMoveRules {
                     Reason.NOT_FOUND, "there is no pool " + wanted.pool() + "; list the pools");
         }
         if (volume.pool() == pool.id()) {
-            return step.rejected(
-                    Reason.INVALID, start + "lies in pool " + pool.name() + " already");
+            return step.rejected(Reason.INVALID, start + "is in pool " + pool.name() + " already");
         }
         if (wanted.base() < 0 || wanted.base() >= pool.pgCount()) {
             return step.rejected(
@@ -67,10 +66,10 @@ final class PoolMoveRules {
             return step.rejected(
                     Reason.IN_USE,
                     start
-                            + "shows through volume "
+                            + "has a dependent clone, volume "
                             + clone
-                            + ", which would be left behind; give that one a copy of its own first,"
-                            + " with 'ashlar volume flatten "
+                            + ", which would be left behind; flatten it first, with 'ashlar"
+                            + " volume flatten "
                             + clone
                             + "', and delete its snapshots");
         }

@@ -163,11 +163,11 @@ final class PoolRules {
             if (PoolMoves.mayLieIn(state, volume, pool.id())) {
                 String remedy =
                         volume.isTrashed()
-                                ? "is in the trash; delete it for good with 'ashlar volume purge', or"
-                                        + " restore and move it"
+                                ? "is in the trash; delete it permanently with 'ashlar"
+                                        + " volume purge', or restore and move it"
                                 : volume.pool() == pool.id()
-                                        ? "lies there; move it with 'ashlar volume move-pool', or"
-                                                + " delete it"
+                                        ? "is in it; move it with 'ashlar volume"
+                                                + " move-pool', or delete it"
                                         : "is being moved there; let that job end, or cancel it";
                 return step.rejected(
                         Reason.IN_USE,
@@ -260,7 +260,7 @@ final class PoolRules {
             }
             NodeId other = domains.put(node.failureDomain(), target);
             if (other != null && (added.contains(target) || added.contains(other))) {
-                return "two targets lie in failure domain " + node.failureDomain();
+                return "two targets are in failure domain " + node.failureDomain();
             }
         }
         return null;

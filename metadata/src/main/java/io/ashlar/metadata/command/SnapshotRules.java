@@ -157,8 +157,7 @@ final class SnapshotRules {
         }
         String start = "snapshot " + snapshot.name() + " of volume " + volume.name() + " ";
         if (snapshot.isProtected()) {
-            return step.rejected(
-                    Reason.IN_USE, start + "is protected; take the protection back first");
+            return step.rejected(Reason.IN_USE, start + "is protected; unprotect it first");
         }
         ImportRecord running = step.state().imports().running().get(volume.id());
         if (running != null && running.base() == snapshot.layer()) {
@@ -175,7 +174,7 @@ final class SnapshotRules {
             return step.rejected(
                     Reason.IN_USE,
                     start
-                            + "shows through volume "
+                            + "has a dependent clone, volume "
                             + clone.name()
                             + remedy(clone, volume.id(), snapshot.layer()));
         }
@@ -214,8 +213,8 @@ final class SnapshotRules {
                             + String.join(", ", kept.subList(0, Math.min(kept.size(), NAMED_MAX)))
                             + (more > 0 ? " and " + more + " more" : "")
                             + (volume.isTrashed()
-                                    ? "; restore it, and take their protection back first"
-                                    : "; take their protection back first")
+                                    ? "; restore it, and unprotect them first"
+                                    : "; unprotect them first")
                             + " with 'ashlar snapshot unprotect'");
         }
         VolumeRecord clone = cloneOf(step.state(), volume.id(), 0);
@@ -225,7 +224,7 @@ final class SnapshotRules {
                         Reason.IN_USE,
                         "volume "
                                 + volume.name()
-                                + " shows through volume "
+                                + " has a dependent clone, volume "
                                 + clone.name()
                                 + remedy(clone, volume.id(), 0));
     }
@@ -254,7 +253,7 @@ final class SnapshotRules {
                                     + "'")
                     .orElse("; delete that one first");
         }
-        return "; delete that one first, or give it a copy of its own with 'ashlar volume flatten "
+        return "; delete that one first, or flatten it with 'ashlar volume flatten "
                 + clone.name()
                 + "'";
     }
@@ -330,9 +329,9 @@ final class SnapshotRules {
                         Reason.INVALID,
                         "volume "
                                 + name
-                                + " would rest on "
+                                + " would depend on a chain of "
                                 + below.size()
-                                + " others, one on the other; copy the data instead");
+                                + " others; copy the data instead");
     }
 
     /** Writable at once; it has the pool, the chunks and the groups of the volume. */

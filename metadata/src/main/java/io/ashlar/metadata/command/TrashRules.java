@@ -124,7 +124,7 @@ final class TrashRules {
                     Reason.STALE,
                     "volume "
                             + volume.name()
-                            + " was restored meanwhile; delete it anew if it is to go");
+                            + " was restored meanwhile; delete it again if that is intended");
         }
         Result refusal = SnapshotRules.stillNeeded(step, volume);
         return refusal != null ? refusal : step.applied(state.withoutVolume(volume.id()));

@@ -118,7 +118,7 @@ final class VolumeRules {
                     Reason.STALE,
                     "the key of volume "
                             + volume.name()
-                            + " was sealed by somebody else meanwhile");
+                            + " was re-encrypted by another request meanwhile");
         }
         return step.applied(step.state().withVolume(volume.with(command.key())));
     }
@@ -217,7 +217,7 @@ final class VolumeRules {
                                 + Names.NAME_RULE
                                 + ", for the value up to "
                                 + Limits.NAME_MAX
-                                + " printable ASCII letters without spaces");
+                                + " printable ASCII characters without spaces");
             }
         }
         if (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
@@ -326,7 +326,9 @@ final class VolumeRules {
         if (volume.traits().durability() == Durability.SYNC) {
             return step.rejected(
                     Reason.INVALID,
-                    "volume " + volume.name() + " has durability sync already; nothing is to do");
+                    "volume "
+                            + volume.name()
+                            + " has durability sync already; there is nothing to do");
         }
         Result refusal = ImportRules.underWay(step, volume);
         if (refusal == null) {
@@ -413,7 +415,7 @@ final class VolumeRules {
                             + volume.name()
                             + ": "
                             + heir.node()
-                            + " takes no volumes now; take back its cordon, or choose another");
+                            + " takes no volumes now; uncordon it, or choose another");
         }
         return step.applied(
                 step.state().withVolume(volume.ownedBy(heir, true, step.index())),
@@ -454,7 +456,7 @@ final class VolumeRules {
                     + lun
                     + "; use 0 to "
                     + Limits.LUN_MAX
-                    + ", or -1 to show it to mapped hosts only";
+                    + ", or -1 to restrict it to mapped hosts";
         }
         return null;
     }

@@ -293,7 +293,7 @@ class SnapshotRulesTest {
         cluster.applied(take("a", one));
         cluster.applied(new Command.ChangeSnapshot(one, 1, "kept", true));
         assertThat(cluster.rejected(IN_USE, new Command.TrashVolume(one, 1, 5)))
-                .contains("kept; take their protection back");
+                .contains("kept; unprotect them");
         cluster.applied(new Command.ChangeSnapshot(one, 1, "kept", false));
         cluster.applied(new Command.TrashVolume(one, 1, 5));
         cluster.applied(new Command.ChangeSnapshot(one, 1, "kept", true));

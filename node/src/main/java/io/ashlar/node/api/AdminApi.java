@@ -639,7 +639,7 @@ public final class AdminApi {
         if (methods.isEmpty()) {
             throw ApiException.notFound(
                     "there is nothing at " + request.path(),
-                    "GET /v1/openapi.json tells what there is");
+                    "GET /v1/openapi.json lists the operations");
         }
         String remedy = "use " + String.join(" or ", methods);
         if (methods.contains("GET")) {

@@ -113,7 +113,7 @@ record ApiRequest(
             case StreamReadException _ -> {
                 var place = e.getLocation();
                 yield ApiException.invalid(
-                        "the body is not what is expected: it is no JSON"
+                        "the body is not what is expected: it is not JSON"
                                 + (place == null
                                         ? ""
                                         : " from line %s, column %s on"

@@ -88,7 +88,8 @@ public final class ApiServer implements AutoCloseable {
                     : OperatorException.start(message, cause);
         }
         LOG.warn(
-                "the administration interface on {} is open: no TLS, no login; keep it on {}",
+                "the administration interface on {} is open: no TLS, no authentication; keep it"
+                        + " on {}",
                 address,
                 address.isLoopback() ? "loopback" : "a network that you trust");
         return result;

@@ -186,12 +186,12 @@ final class CapacityViews {
                 problems.add(
                         "pool "
                                 + pool.name()
-                                + " is to have "
+                                + " needs "
                                 + pool.replicas()
-                                + " copies, and "
+                                + " replicas, and "
                                 + domains
-                                + " failure domains would be left; add a node to have them made"
-                                + " anew");
+                                + " failure domains would be left; add a node to have them"
+                                + " rebuilt");
             }
         }
         long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);
@@ -202,8 +202,8 @@ final class CapacityViews {
                         : sum(node -> !node.equals(lost), LocalCapacity::usedBytes);
         if (used > capacity) {
             problems.add(
-                    "the others have no room for all of its copies; add devices or a node, or"
-                            + " delete volumes");
+                    "the other nodes do not have enough free space for all of its replicas; add"
+                            + " devices or a node, or delete volumes");
         }
         return new ClusterSchemas.Loss(
                 lost.value(), capacity, capacity - used, unavailable, gone, problems);

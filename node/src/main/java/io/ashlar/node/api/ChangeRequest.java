@@ -116,7 +116,7 @@ final class ChangeRequest {
                     "it took too long, and "
                             + (steps == 0 ? "nothing was changed" : "only a part of it was done"),
                     steps == 0
-                            ? "try again when the cluster has less to do"
+                            ? "retry when the cluster is less busy"
                             : "look at what there is, and do the rest");
         }
     }

@@ -148,11 +148,11 @@ final class ClusterViews {
                             name
                                     + " has failed ("
                                     + device.failure()
-                                    + "); 'ashlar device replace "
+                                    + "); replace it with 'ashlar device replace "
                                     + node.value()
                                     + " "
                                     + device.id()
-                                    + "' puts a new one in its place");
+                                    + "'");
                 } else if (Boolean.FALSE.equals(device.writable())) {
                     warnings.add(
                             name
@@ -168,7 +168,8 @@ final class ClusterViews {
                                 + node.value()
                                 + ": "
                                 + scrub.unrecoverable().size()
-                                + " blocks have no intact copy; 'ashlar scrub status' names them");
+                                + " blocks have no intact replica; 'ashlar scrub status' lists"
+                                + " them");
             }
             if (scrub != null && scrub.inconsistent() > 0) {
                 warnings.add(
@@ -176,8 +177,8 @@ final class ClusterViews {
                                 + node.value()
                                 + ": "
                                 + scrub.inconsistent()
-                                + " blocks had intact copies that differed, which must never be;"
-                                + " keep the node's log");
+                                + " blocks had intact replicas that differed, which must never"
+                                + " happen; keep the node's log");
             }
         });
         warnings.addAll(KeyWarnings.of(state, answers));
@@ -189,7 +190,7 @@ final class ClusterViews {
                         warnings.add(
                                 "snapshots "
                                         + schedule.snapshotName(due)
-                                        + " are late; the log of the node that leads tells why");
+                                        + " are late; the Raft leader's log says why");
                     }
                 });
         return warnings;

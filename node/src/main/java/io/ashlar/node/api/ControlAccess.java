@@ -123,8 +123,8 @@ final class ControlAccess {
                     throw new ApiException(
                             503,
                             "unknown_outcome",
-                            "nobody knows whether the change was made: " + unknown.message(),
-                            "look before you try again; 'ashlar status' names the nodes that are"
+                            "the change may or may not have been made: " + unknown.message(),
+                            "check before you retry; 'ashlar status' lists the nodes that are"
                                     + " down");
         };
     }
@@ -146,7 +146,7 @@ final class ControlAccess {
         return new ApiException(
                 503,
                 "out_of_touch",
-                "this node does not hear of a leader",
+                "this node has no contact with a leader",
                 "start the nodes that are down ('ashlar status' names them), or ask another node");
     }
 }

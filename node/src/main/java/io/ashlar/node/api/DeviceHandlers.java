@@ -103,11 +103,11 @@ final class DeviceHandlers {
                     "last_copy",
                     "device "
                             + device
-                            + " has the only newest copy of placement groups "
+                            + " has the only up-to-date replica of placement groups "
                             + String.join(
                                     ", ", only.subList(0, Math.min(GROUPS_NAMED, only.size())))
                             + more,
-                    "rescue what is on it, or say --force to give that up");
+                    "recover its data, or pass --force to discard it");
         }
     }
 
@@ -121,6 +121,6 @@ final class DeviceHandlers {
             // answered below
         }
         throw ApiException.invalid(
-                "'" + text + "' is no device", "'ashlar node show NODE' lists its devices");
+                "'" + text + "' is not a device id", "'ashlar node show NODE' lists its devices");
     }
 }

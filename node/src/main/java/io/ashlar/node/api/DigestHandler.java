@@ -123,7 +123,7 @@ final class DigestHandler {
             // answered below
         }
         throw ApiException.invalid(
-                "'" + text + "' is no placement group", "write POOL.INDEX, for example 1.0");
+                "'" + text + "' is not a placement group", "write POOL.INDEX, for example 1.0");
     }
 
     private static ChunkId parseChunk(String text) {
@@ -139,6 +139,6 @@ final class DigestHandler {
             // answered below
         }
         throw ApiException.invalid(
-                "'" + text + "' is no chunk", "repeat what 'next' said, for example vol1/1/0");
+                "'" + text + "' is not a chunk", "repeat what 'next' said, for example vol1/1/0");
     }
 }

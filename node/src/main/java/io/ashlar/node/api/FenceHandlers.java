@@ -49,7 +49,7 @@ final class FenceHandlers {
         VolumeRecord volume = VolumeHandlers.named(control.current(), name);
         if (ChangeRequest.isTrialNow()) {
             throw ApiException.invalid(
-                    "a move cannot be tried out", "leave out 'dryRun'; hosts notice no move");
+                    "a move has no dry run", "leave out 'dryRun'; hosts notice no move");
         }
         var done = new CompletableFuture<MoveResult>();
         local.moves().move(volume.id(), new NodeId(node), Runnable::run, done::complete);
@@ -79,21 +79,21 @@ final class FenceHandlers {
                     throw conflict(
                             "not_active",
                             "node " + node + " takes no volumes: it is cordoned or being drained",
-                            "take that back, or choose another node");
+                            "uncordon it, or choose another node");
             case SILENT ->
                     throw conflict(
                             "node_silent",
-                            "the owner of volume " + name + " does not hear node " + node,
+                            "the owner of volume " + name + " has no contact with node " + node,
                             "start that node, or choose another");
             case NOT_READY ->
                     throw conflict(
                             "not_ready",
                             "node "
                                     + node
-                                    + " did not take volume "
+                                    + " did not take over volume "
                                     + name
                                     + detail(result)
-                                    + "; its owner goes on",
+                                    + "; its owner is unchanged",
                             "see whether the nodes reach each other, and try again");
             case NOT_DRAINED ->
                     throw conflict(
@@ -102,7 +102,7 @@ final class FenceHandlers {
                                     + name
                                     + " has commands that take too long"
                                     + detail(result)
-                                    + "; its owner goes on",
+                                    + "; its owner is unchanged",
                             "see with 'ashlar status' whether placement groups are unavailable,"
                                     + " and try again");
             case REJECTED ->
@@ -113,8 +113,8 @@ final class FenceHandlers {
             case GIVEN_UP ->
                     throw conflict(
                             "given_up",
-                            "the move took too long and was given up; the owner goes on",
-                            "see with 'ashlar status' whether a leader stands, and try again");
+                            "the move timed out and was abandoned; the owner is unchanged",
+                            "check with 'ashlar status' that there is a leader, and try again");
             case OVERTAKEN ->
                     throw conflict(
                             "overtaken",
@@ -136,7 +136,7 @@ final class FenceHandlers {
         return new ApiException(
                 503,
                 "unknown_outcome",
-                "nobody said in time what became of the move of volume " + name,
+                "no outcome was reported in time for the move of volume " + name,
                 "look at 'ashlar volume show " + name + "' before you try again");
     }
 
@@ -206,8 +206,7 @@ final class FenceHandlers {
         try {
             return localProof(new VolumeId(Long.parseLong(id)));
         } catch (IllegalArgumentException e) {
-            throw ApiException.invalid(
-                    "'" + id + "' is no id of a volume", "give a number above 0");
+            throw ApiException.invalid("'" + id + "' is not a volume id", "give a number above 0");
         }
     }
 

@@ -103,10 +103,10 @@ final class HealthRules {
         if (live < inSyncMin) {
             return new Verdict(
                     Health.UNAVAILABLE,
-                    live + " of " + wanted + " copies in sync, writes need " + inSyncMin);
+                    live + " of " + wanted + " replicas in sync, writes need " + inSyncMin);
         }
         if (live < wanted) {
-            return new Verdict(Health.DEGRADED, live + " of " + wanted + " copies in sync");
+            return new Verdict(Health.DEGRADED, live + " of " + wanted + " replicas in sync");
         }
         return new Verdict(Health.HEALTHY, null);
     }

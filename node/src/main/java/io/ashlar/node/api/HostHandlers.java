@@ -72,7 +72,8 @@ final class HostHandlers {
         String name = InitiatorName.normalized(host);
         if (request.secret() == null) {
             throw ApiException.invalid(
-                    "'secret' is missing", "give the host's secret, or DELETE to ask for none");
+                    "'secret' is missing",
+                    "give the host's secret, or DELETE to turn off authentication");
         }
         ChapSecrets secrets =
                 new ChapSecrets(
@@ -94,8 +95,8 @@ final class HostHandlers {
             if (!other.name().equals(name)
                     && other.chap(shared).filter(secrets::isReversedIn).isPresent()) {
                 throw ApiException.invalid(
-                        "one of the secrets proves the other side with another host: a host's may"
-                                + " be no target's, and a target's no host's",
+                        "one of the secrets authenticates the opposite direction for another"
+                                + " host: no secret may be used both by a host and by the target",
                         "choose another secret");
             }
         }

@@ -96,7 +96,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
                 503,
                 "node_silent",
                 "node " + node.id().value() + " does not answer (" + why + ")",
-                "start it if it is down, and look before you try again");
+                "start it if it is down, and check before you retry");
     }
 
     @Override

@@ -95,8 +95,8 @@ final class ImportHandlers {
                                 + " stream into volume "
                                 + name
                                 + " was begun",
-                        "go on with that one with --resume, or give it up with 'ashlar volume"
-                                + " import --cancel "
+                        "continue that one with --resume, or cancel it with 'ashlar volume import"
+                                + " --cancel "
                                 + name
                                 + "'");
             }
@@ -109,7 +109,7 @@ final class ImportHandlers {
                 throw new ApiException(
                         409,
                         "exists",
-                        "there is a volume " + name + " already, and the stream makes a whole one",
+                        "volume " + name + " already exists, and this is a full stream",
                         "name another volume, or delete that one first");
             }
             volumes.create(
@@ -144,8 +144,8 @@ final class ImportHandlers {
                     409,
                     "not_encrypted",
                     "volume " + volume.name() + " is not encrypted",
-                    "import a whole stream with --encrypted into a new volume; what follows it is"
-                            + " encrypted there");
+                    "import a full stream with --encrypted into a new volume; later increments"
+                            + " are encrypted there");
         }
     }
 
@@ -177,7 +177,7 @@ final class ImportHandlers {
                     409,
                     "exists",
                     "volume " + volume.name() + " has a snapshot " + snapshot + " already",
-                    "it may be imported before; if it is another one, rename it");
+                    "it may have been imported before; if it is a different snapshot, rename it");
         }
         SnapshotRecord base =
                 volume.layers().snapshots().values().stream()
@@ -191,17 +191,16 @@ final class ImportHandlers {
                                         "wrong_base",
                                         "volume "
                                                 + volume.name()
-                                                + " does not have the snapshot that the stream"
-                                                + " goes on from",
+                                                + " does not have the stream's base snapshot",
                                         "import that one first, or export --from one that 'ashlar"
                                                 + " snapshot list' shows here with the same id"));
         if (request.bytes() != null && request.bytes() < volume.bytes()) {
             throw new ApiException(
                     409,
                     "wrong_base",
-                    "volume " + volume.name() + " is larger than the one that the stream is of",
-                    "if that one was made smaller, do so with this one, too ('ashlar volume resize"
-                            + " --shrink'); else import a whole stream into another volume");
+                    "volume " + volume.name() + " is larger than the stream's source volume",
+                    "if the source was shrunk, shrink this volume too ('ashlar volume resize"
+                            + " --shrink'); else import a full stream into another volume");
         }
         return base;
     }
@@ -226,10 +225,8 @@ final class ImportHandlers {
         return new ApiException(
                 409,
                 "changed",
-                "volume "
-                        + volume.name()
-                        + " was written since the snapshot that the stream goes on from",
-                "go back to that one first, with 'ashlar snapshot rollback'");
+                "volume " + volume.name() + " was written since the stream's base snapshot",
+                "roll back to that snapshot first, with 'ashlar snapshot rollback'");
     }
 
     /**
@@ -274,7 +271,7 @@ final class ImportHandlers {
                                         + name,
                                 stream == null
                                         ? "'ashlar volume list' shows the volumes"
-                                        : "begin the import anew"));
+                                        : "restart the import"));
     }
 
     private static Optional<Found> find(ControlState state, String name, @Nullable UUID stream) {
@@ -353,7 +350,7 @@ final class ImportHandlers {
         }
         if (!String.format(Locale.ROOT, "%08x", whole).equals(request.query("checksum"))) {
             throw new ApiException(
-                    503, "damaged", "the data was damaged on its way here", "send it again");
+                    503, "damaged", "the data was corrupted in transit", "send it again");
         }
         return Payload.of(body, new PieceSums(0, body.length, offset, sums));
     }
@@ -381,9 +378,9 @@ final class ImportHandlers {
                         throw new ApiException(
                                 409,
                                 "out_of_space",
-                                "there is no room left in the pool of volume "
+                                "there is no free space in the pool of volume "
                                         + found.volume().name(),
-                                "make room, and go on with --resume");
+                                "free some space, and continue with --resume");
                 case RESERVATION_CONFLICT, NO_SUCH_VOLUME ->
                         throw new ApiException(
                                 409,

@@ -112,7 +112,7 @@ final class KeyHandlers {
         return new ApiException(
                 409,
                 "no_key",
-                "this node has no cluster key, without which no secret is kept"
+                "this node has no cluster key, which is required to store secrets"
                         + own.problem().map(problem -> " (" + problem + ")").orElse(""),
                 "make a key file with 'ashlar key create', copy it to every node, and name it as"
                         + " 'keyFile' in their configurations");
@@ -123,7 +123,8 @@ final class KeyHandlers {
                 409,
                 "key_missing",
                 "node " + node.value() + " lacks cluster key " + key,
-                "copy the key file to it, where its 'keyFile' says; it looks by itself");
+                "copy the key file to the path in its 'keyFile'; it reloads the file"
+                        + " automatically");
     }
 
     /** A key for a stream that will be sealed; other nodes can open it, too. */
@@ -139,20 +140,19 @@ final class KeyHandlers {
             throw new ApiException(
                     409,
                     "key_missing",
-                    "the stream is sealed with cluster key "
+                    "the stream is encrypted with cluster key "
                             + sealed.key()
                             + ", which this node lacks",
-                    "add its line to the key file of every node, above those that are there;"
-                            + " nodes look by themselves");
+                    "add its line to the key file of every node, above the existing lines; nodes"
+                            + " reload the file automatically");
         }
         Secret key =
                 StreamKey.open(own, sealed)
                         .orElseThrow(() ->
                                 ApiException.invalid(
-                                        "this is no key of a stream that cluster key "
-                                                + sealed.key()
-                                                + " has sealed",
-                                        "the stream is damaged; export it anew"));
+                                        "this is not a stream key wrapped with cluster key "
+                                                + sealed.key(),
+                                        "the stream is corrupt; export it again"));
         LOG.info("the key of a sealed stream was opened for {}", caller);
         return view(new StreamKey(key, sealed));
     }
@@ -165,7 +165,8 @@ final class KeyHandlers {
                     Payload.of(Base64.getDecoder().decode(box)));
         } catch (IllegalArgumentException e) {
             throw ApiException.invalid(
-                    "'key' or 'sealed' is none", "give both as the stream's header has them");
+                    "'key' or 'sealed' is missing or invalid",
+                    "give both as the stream's header has them");
         }
     }
 
@@ -254,7 +255,7 @@ final class KeyHandlers {
                 409,
                 "key_missing",
                 what
-                        + " cannot be opened: this node lacks cluster key "
+                        + " cannot be decrypted: this node lacks cluster key "
                         + key.map(KeyId::toString).orElse("?"),
                 "put that key back into its key file, or ask a node that has it");
     }

@@ -43,7 +43,7 @@ final class KeyWarnings {
                                     + key
                                     + " is missing, so "
                                     + counts[VOLUMES]
-                                    + " encrypted volumes stay closed there, and "
+                                    + " encrypted volumes are inaccessible there, and "
                                     + counts[HOSTS]
                                     + " hosts cannot log in; put it back into the key file");
                 }
@@ -56,8 +56,8 @@ final class KeyWarnings {
         if (clear > 0) {
             warnings.add(
                     clear
-                            + " hosts' secrets lie in clear in the control state; 'ashlar key"
-                            + " rotate' seals them");
+                            + " hosts' secrets are unencrypted in the control state; 'ashlar key"
+                            + " rotate' encrypts them");
         }
         return warnings;
     }

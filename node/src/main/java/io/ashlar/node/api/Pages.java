@@ -55,7 +55,8 @@ final class Pages {
             return parse.apply(after);
         } catch (NumberFormatException e) {
             throw ApiException.invalid(
-                    "'after' is '" + after + "'", "follow the header Link of the former answer");
+                    "'after' is '" + after + "'",
+                    "follow the Link header of the previous response");
         }
     }
 

@@ -63,7 +63,7 @@ final class PoolHandlers {
             placements = Planner.place(groups, replicas, state.nodes().values());
         } catch (IllegalArgumentException e) {
             throw ApiException.invalid(
-                    "pool " + name + " has no place: " + e.getMessage(),
+                    "pool " + name + " cannot be placed: " + e.getMessage(),
                     "uncordon a node, or add one with a data device");
         }
         control.submit(new Command.CreatePool(name, replicas, inSyncMin, compression, placements));

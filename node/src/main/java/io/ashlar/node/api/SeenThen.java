@@ -51,9 +51,9 @@ final class SeenThen {
                         + volume.name()
                         + "' was rolled back or formatted after its snapshot "
                         + newest.name()
-                        + ", and what hosts saw at "
+                        + ", so what hosts saw at "
                         + time.truncatedTo(ChronoUnit.SECONDS)
-                        + " cannot be told",
+                        + " is unknown",
                 "choose one of 'ashlar snapshot list "
                         + volume.name()
                         + "', and go back to it, for example with 'ashlar snapshot rollback "

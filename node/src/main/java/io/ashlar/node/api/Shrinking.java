@@ -151,7 +151,8 @@ final class Shrinking {
                 .findFirst()
                 .orElseThrow(() ->
                         ApiException.notFound(
-                                "volume " + volume.name() + " is no more", "list the volumes"));
+                                "volume " + volume.name() + " no longer exists",
+                                "list the volumes"));
     }
 
     private static SnapshotRecord find(ControlState state, VolumeRecord volume, String name) {

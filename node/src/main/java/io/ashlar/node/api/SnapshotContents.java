@@ -174,8 +174,8 @@ final class SnapshotContents {
                         throw new ApiException(
                                 409,
                                 "too_much",
-                                "there is too much to look through behind byte " + at,
-                                "discard it by a host ('fstrim', 'blkdiscard'), or use"
+                                "there is too much data to scan beyond byte " + at,
+                                "discard it from a host ('fstrim', 'blkdiscard'), or use"
                                         + " --discard-data");
                     }
                     int length = (int) Math.min(PIECE_BYTES_MAX, stop - at);

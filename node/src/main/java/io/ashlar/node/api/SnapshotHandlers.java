@@ -139,7 +139,7 @@ final class SnapshotHandlers {
             throw new ApiException(
                     409,
                     "stale",
-                    "one of " + request.volumes() + " was given another name meanwhile",
+                    "one of " + request.volumes() + " was renamed meanwhile",
                     "look at 'ashlar volume list', and take the snapshot again");
         }
         return of.stream().map(volume -> in(made, volume.name(), name).view()).toList();
@@ -244,7 +244,8 @@ final class SnapshotHandlers {
             to = Instant.parse(request.to() == null ? "" : request.to());
         } catch (DateTimeParseException e) {
             throw ApiException.invalid(
-                    "'to' is no time: " + request.to(), "write for example 2026-12-17T10:00:00Z");
+                    "'to' is not a time: " + request.to(),
+                    "write for example 2026-12-17T10:00:00Z");
         }
         ControlState state = control.current();
         SnapshotRecord newest = SeenThen.snapshot(VolumeHandlers.named(state, name), to);

@@ -138,7 +138,7 @@ final class VolumeHandlers {
         String name = request.name();
         if (name == null || !NAME.matcher(name).matches()) {
             throw ApiException.invalid(
-                    name == null ? "'name' is missing" : "'" + name + "' is no name",
+                    name == null ? "'name' is missing" : "'" + name + "' is not a valid name",
                     "give 1 to 63 letters, digits, dots, dashes or underscores, a letter or digit"
                             + " first");
         }
@@ -204,7 +204,7 @@ final class VolumeHandlers {
                                 503,
                                 "no_node",
                                 "no node takes volumes",
-                                "start a node, or take back a cordon"))
+                                "start or uncordon a node"))
                 .process();
     }
 

@@ -88,8 +88,8 @@ public final class ConfigurationFile {
                         file
                                 + ":"
                                 + tab
-                                + ": has a tab, which YAML does not take for blanks; write blanks"
-                                + " in its place");
+                                + ": has a tab, which YAML does not accept as white space; use"
+                                + " spaces instead");
             }
             String line = number == 0 ? "" : ":" + number;
             String problem = String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse("");

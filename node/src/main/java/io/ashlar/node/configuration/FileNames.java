@@ -17,7 +17,7 @@ public final class FileNames {
      */
     public static Path parse(String name) {
         if (name.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("'" + name.replace('\0', '?') + "' is no path");
+            throw new IllegalArgumentException("'" + name.replace('\0', '?') + "' is not a path");
         }
         try {
             if (name.indexOf(UNREADABLE) < 0) {
@@ -29,7 +29,7 @@ public final class FileNames {
         throw new IllegalArgumentException(
                 "'"
                         + name
-                        + "' has letters that the locale of this process does not know; start it"
-                        + " with LC_ALL=C.UTF-8 in its environment");
+                        + "' has characters that the locale of this process cannot encode; start"
+                        + " it with LC_ALL=C.UTF-8 in its environment");
     }
 }

@@ -38,7 +38,9 @@ public record HostPort(String host, int port) {
         }
         if (address.isAnyLocalAddress()) {
             throw new IllegalArgumentException(
-                    "'" + host + "' is no address that others can connect to; name one interface");
+                    "'"
+                            + host
+                            + "' is not an address that others can connect to; name one interface");
         }
         int port;
         try {

@@ -73,7 +73,7 @@ final class KeyRing implements AutoCloseable {
         } catch (KeyFileException e) {
             Optional<String> problem = Optional.ofNullable(e.getMessage());
             if (!problem.equals(before.problem())) {
-                LOG.error("what is encrypted cannot be opened without its key: {}", e.getMessage());
+                LOG.error("encrypted data is inaccessible without its key: {}", e.getMessage());
                 state = new LocalKeys(before.keys(), problem);
             }
         }

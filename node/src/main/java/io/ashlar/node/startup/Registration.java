@@ -112,8 +112,9 @@ final class Registration {
                         onState(metadata.state());
                     } else {
                         complain(
-                                "not registered yet: this node hears of no leader; see that the other"
-                                        + " voters are up, and that they reach "
+                                "not registered yet: this node has no contact with a leader;"
+                                        + " check that the other voters are up, and that they"
+                                        + " reach "
                                         + record.addresses().raft());
                         again();
                     }

@@ -86,7 +86,10 @@ final class UsageRecorder implements AutoCloseable {
             Files.writeString(temporary, text);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written ({}); a restart will forget how disks fill", file, e);
+            LOG.warn(
+                    "{} cannot be written ({}); a restart will lose the disk usage history",
+                    file,
+                    e);
         }
     }
 
@@ -115,7 +118,7 @@ final class UsageRecorder implements AutoCloseable {
                             UsageSamples.INTERVAL_MILLIS_MIN,
                             UsageSamples.INTERVAL_MILLIS_MAX));
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{} is damaged ({}); how disks fill is learnt anew", file, e.toString());
+            LOG.warn("{} is damaged ({}); the disk usage history starts over", file, e.toString());
             return UsageSamples.NONE;
         }
     }

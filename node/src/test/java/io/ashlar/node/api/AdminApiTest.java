@@ -252,7 +252,7 @@ class AdminApiTest extends ApiFixture {
                 "{\"name\": [1], \"bytes\": 4096}   | 'name' is not a text   | openapi",
                 "{\"name\": \"v\", \"bytes\": 1e99} | number is out of its range | openapi",
                 "{\"name\": \"v\", \"anyHost\": \"x\"}   | 'anyHost' is not true  | openapi",
-                "{\"name\": \"v\"                     | is no JSON             | JSON",
+                "{\"name\": \"v\"                     | is not JSON            | JSON",
                 "[]                                | is not what            | JSON"
             })
     void aWrongBodyIsToldWithoutNamesOfClasses(String body, String message, String remedy) {

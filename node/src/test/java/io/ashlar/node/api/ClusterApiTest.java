@@ -114,7 +114,7 @@ class ClusterApiTest extends ApiFixture {
         assertThat(status.nodes().get(1).up()).isFalse();
         ClusterSchemas.Groups groups = status.placementGroups();
         assertThat(groups.reasons())
-                .containsOnlyKeys("primary node 2 is down", "2 of 3 copies in sync");
+                .containsOnlyKeys("primary node 2 is down", "2 of 3 replicas in sync");
         assertThat(groups.degraded() + groups.unavailable()).isEqualTo(64);
         assertThat(groups.reasons()).containsEntry("primary node 2 is down", groups.unavailable());
     }
@@ -259,7 +259,7 @@ class ClusterApiTest extends ApiFixture {
         ClusterSchemas.Loss loss =
                 Json.MAPPER.readValue(response.body(), ClusterSchemas.Capacity.class).loss();
         assertThat(loss.unavailableGroups()).isZero();
-        assertThat(loss.problems().getFirst()).contains("3 copies, and 2 failure domains");
+        assertThat(loss.problems().getFirst()).contains("3 replicas, and 2 failure domains");
         failure(query("GET", "/v1/capacity", "lose=9", ""), 404);
     }
 }

@@ -92,7 +92,7 @@ class VolumesApiTest extends ApiFixture {
             quoteCharacter = '`',
             value = {
                 "{}|'name' is missing",
-                "{\"name\": \"a b\", \"size\": \"1GiB\"}|'a b' is no name",
+                "{\"name\": \"a b\", \"size\": \"1GiB\"}|'a b' is not a valid name",
                 "{\"name\": \"a\"}|neither or both of 'size' and 'bytes'",
                 "{\"name\": \"a\", \"size\": \"1GB\"}|write GiB",
                 "{\"name\": \"a\", \"bytes\": 4097}|a volume of 4097 bytes",

@@ -123,7 +123,10 @@ class ConfigurationFileTest {
                 wrong("rack-1", "'rack 1'", "failureDomain: 'rack 1' is not 1 to 64 letters"),
                 wrong("'127.0.0.1:3260'", "3260", "addresses.iscsi: '3260' is not ADDRESS:PORT"),
                 wrong("127.0.0.1:3260", "node-a:3260", "addresses.iscsi: 'node-a' is not an IP"),
-                wrong("127.0.0.1:3260", "0.0.0.0:3260", "is no address that others can connect"),
+                wrong(
+                        "127.0.0.1:3260",
+                        "0.0.0.0:3260",
+                        "is not an address that others can connect"),
                 wrong("127.0.0.1:3260", "127.0.0.1:70000", "port '70000' is not in 1 to 65535"),
                 wrong("127.0.0.1:3260", "::1:3260", "write an IPv6 address in brackets"),
                 wrong("127.0.0.1:7460", "127.0.0.1:3260", "is also addresses.iscsi; take another"),

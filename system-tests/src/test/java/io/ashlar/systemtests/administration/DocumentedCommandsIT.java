@@ -35,7 +35,7 @@ final class DocumentedCommandsIT {
     private static final List<String> ELSEWHERE =
             List.of("ashlar device replace", "ashlar volume rewind", "ashlar dev");
 
-    private static final String QUESTION = "say --yes";
+    private static final String QUESTION = "pass --yes";
 
     @Test
     void everyCommandWorksAsPrinted() throws Exception {

@@ -219,7 +219,7 @@ final class ExportImportIT {
             Program.Result refused = other.ashlar("volume", "import", file(bad), "copy");
             assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(1);
             assertThat(refused.errors())
-                    .contains(bad.equals("wednesday") ? "goes on from" : "nothing was changed");
+                    .contains(bad.equals("wednesday") ? "base snapshot" : "nothing was changed");
             String raw = "after-" + bad;
             copyOf(other, "copy", raw);
             assertContents(raw, contents);
