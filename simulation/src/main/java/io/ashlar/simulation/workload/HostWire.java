@@ -41,8 +41,11 @@ final class HostWire {
         world.after(nanos, this::arrive);
     }
 
-    /** What is sent from now on, and what is on its way, arrives late. */
+    /** Delays what is in transit and what is sent next, unless the network has no delay spikes. */
     void delay() {
+        if (!network.hasSpikes()) {
+            return;
+        }
         delayedUntilNanos = world.nowNanos() + random.skewed(100 * SimWorld.MILLI, DELAY_NANOS_MAX);
     }
 

@@ -70,6 +70,11 @@ public final class SimNetwork {
         return observer;
     }
 
+    /** Whether a message is ever delayed far beyond the usual latency. */
+    public boolean hasSpikes() {
+        return settings.spikeChance > 0;
+    }
+
     Settings settings() {
         return settings;
     }

@@ -217,7 +217,8 @@ public final class SimTransport implements PeerTransport {
 
     void handOver(Lane lane, ProcessId from, PeerMessage message) {
         if (network.world().isTracing()) {
-            String text = message.toString();
+            // Identity hashes differ in length, so they go before the text is cut.
+            String text = SimWorld.withoutIdentities(message.toString());
             network.world()
                     .trace(
                             "%s <- %s %s",

@@ -182,11 +182,15 @@ public final class SimWorld {
             String text = String.format(Locale.ROOT, format, arguments);
             trace.add(
                     String.format(Locale.ROOT, "%12.6f ", nowNanos / 1e9)
-                            + IDENTITY.matcher(text).replaceAll("[]"));
+                            + withoutIdentities(text));
         }
     }
 
     public List<String> traceLines() {
         return trace;
+    }
+
+    static String withoutIdentities(String text) {
+        return IDENTITY.matcher(text).replaceAll("[]");
     }
 }
