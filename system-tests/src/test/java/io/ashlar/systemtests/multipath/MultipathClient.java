@@ -151,12 +151,14 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
     public ScsiResult execute(ScsiCommand command) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeouts.giveUp().toNanos();
         Path path = null;
+        Path timedOut = null;
         long busySince = 0;
         long delay = BUSY_DELAY_NANOS;
         Exception lastFailure = null;
         while (true) {
             if (path == null) {
-                path = choose(deadline, command, lastFailure);
+                path = choose(deadline, command, lastFailure, timedOut);
+                timedOut = null;
                 busySince = System.nanoTime();
                 delay = BUSY_DELAY_NANOS;
             }
@@ -171,6 +173,7 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
             } catch (TimeoutException e) {
                 next = Attempt.OTHER_PATH;
                 lastFailure = e;
+                timedOut = path;
             }
             switch (next) {
                 case SAME_PATH -> {}
@@ -290,17 +293,26 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
         }
     }
 
-    /** The best usable path; the one in use is kept while none is better. */
-    private Path choose(long deadline, ScsiCommand command, Exception lastFailure)
+    /**
+     * The best usable path; the one in use is kept while none is better.
+     *
+     * @param timedOut used only if no other path is, even if its checker has reinstated it already
+     */
+    private Path choose(long deadline, ScsiCommand command, Exception lastFailure, Path timedOut)
             throws GivenUp, InterruptedException {
         lock.lock();
         try {
             while (true) {
-                Path best = preferred;
+                Path best = preferred == timedOut ? null : preferred;
                 for (Path path : paths) {
-                    if (best == null || path.state().priority() > best.state().priority()) {
+                    if (path != timedOut
+                            && (best == null
+                                    || path.state().priority() > best.state().priority())) {
                         best = path;
                     }
+                }
+                if (best == null || best.state().priority() == 0) {
+                    best = timedOut;
                 }
                 if (best != null && best.state().priority() > 0) {
                     if (best != preferred) {
