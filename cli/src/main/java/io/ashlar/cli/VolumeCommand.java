@@ -538,7 +538,7 @@ final class VolumeCommand {
             description = {
                 "Show a volume's recent fence certificates: changes of its owner and of hosts'"
                         + " paths.",
-                "Nodes keep them in memory; those from before a restart are in the nodes' logs."
+                "Nodes keep them in memory. Changes of owner are also in the nodes' logs."
             })
     void fenceProof(
             @Mixin Connection connection,
