@@ -638,7 +638,31 @@ class FencingTest {
         assertThat(waiting.error()).isEqualTo(IoError.ABORTED);
     }
 
-    /** The same while the owner is dead: the next owner answers for it. */
+    /** Without the rule, a write of the former association takes effect after the new login. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void dataDoesNotChangeAfterALoginIsAnswered(boolean loginFences) {
+        FenceRules rules = loginFences ? FenceRules.ALL : FenceRules.without(Rule.LOGIN_FENCES);
+        world = new FakeWorld(1, 3, VolumeSettings.defaults(), rules);
+        volume = world.log.createVolume(1 << 20, world.node(1).self, 0);
+        world.start();
+        world.run(2_000 * MILLI);
+        Front former = Front.login(world, 2, "host");
+        former.await(former.send(write(1)));
+        world.storage.delay = _ -> 500 * MILLI;
+        former.send(write(2));
+        world.run(50 * MILLI);
+
+        Front fresh = new Front(world, 2, "host");
+        world.runUntil(() -> fresh.association != null);
+        int atLogin = value();
+        world.run(2_000 * MILLI);
+
+        assertThat(value()).isEqualTo(2);
+        assertThat(atLogin).isEqualTo(loginFences ? 2 : 1);
+    }
+
+    /** Reinstatement while the owner is dead: the next owner answers for it. */
     @Test
     void aLoginWaitsForTheNextOwnerIfTheOwnerIsDead() {
         Front former = Front.login(world, 2, "host");

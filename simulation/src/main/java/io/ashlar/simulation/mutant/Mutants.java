@@ -62,6 +62,7 @@ public final class Mutants {
         tests.put(FenceRules.Rule.HAND_OVER_AGE, "FenceScheduleTest");
         tests.put(FenceRules.Rule.FORWARD_STAMP, "FenceScheduleTest");
         tests.put(FenceRules.Rule.PROOF, "FencingTest");
+        tests.put(FenceRules.Rule.LOGIN_FENCES, "FencingTest");
         tests.put(FenceRules.Rule.RESERVATION_DRAIN, "ReservationTest");
         tests.put(FenceRules.Rule.BARRIER_OUTCOME, "BarrierTest");
         tests.put(PgRules.Rule.RECONCILE_PIECES, "HalfTrimmedChunkTest");
@@ -436,12 +437,7 @@ public final class Mutants {
                             FenceRules.Rule.NO_RESUBMIT,
                             "a refused command is sent again in the host's stead",
                             Scenario.IMPATIENT_HOSTS,
-                            100),
-                    Mutant.of(
-                            FenceRules.Rule.LOGIN_FENCES,
-                            "a login is answered while what it replaces can still write",
-                            Scenario.IMPATIENT_HOSTS,
-                            400));
+                            100));
 
     private static final List<Mutant> MOVES =
             List.of(
