@@ -1,0 +1,60 @@
+(ns ashlar.chaos.cluster
+  "The cluster under test, as the runner sees it: on this machine, or deployed.
+
+  A node is its id in the API, an integer. A fault is a map with a unique :id, a :kind and the
+  :nodes that it affects. These are the kinds that a cluster may support:
+
+    kind          more keys   inject!                                     undo!
+    :kill                     SIGKILL                                     start
+    :pause                    SIGSTOP                                     SIGCONT
+    :restart                  graceful shutdown; returns after the exit   start
+    :partition    :cuts       for each [from to], drop the packets from   let them pass
+                              one node to the other; hosts reach all
+    :clock-jump   :seconds    step the wall clock, also backwards         step it back
+    :power-loss   :seed       lose what the disks have not flushed        boot
+    :full-disk                fill the data file system                   free the space
+    :bit-flip     :seed       damage stored blocks                        nothing
+    :replace-node             destroy the node and its disks              add a new node in its place
+
+  Faults overlap, and are injected and undone from several threads. Partitions may share cuts; a
+  cut lasts until the last of them is undone. Apart from partitions, a node has one fault at a time.
+
+  Faults that need only the API or the hosts' own paths are in `ashlar.chaos.nemesis`."
+  (:require [clojure.string :as str])
+  (:import (java.io IOException)))
+
+(defprotocol Cluster
+  (nodes [cluster]
+    "The ids of the nodes, in order, whether or not they run.")
+  (portals [cluster node]
+    "Where hosts reach a node: {:iscsi InetSocketAddress, :nvme InetSocketAddress or nil}.")
+  (request [cluster node method path body]
+    "The only access to the API. `method` is :get, :post, :put, :patch or :delete, `path` begins
+    with /v1/, and `body` is nil or data to send as JSON. Returns {:status integer, :body parsed
+    JSON with keywords as keys, or nil}. Throws java.net.ConnectException if the request was
+    certainly not sent, and another IOException if there is no answer within 30 seconds.")
+  (logs [cluster]
+    "What the nodes have logged since the cluster was opened: {node text-or-file}.")
+  (unsupported [cluster]
+    "The kinds of fault that this cluster cannot inject: {kind reason}.")
+  (inject! [cluster fault]
+    "Returns when the fault is in effect. If it throws, `undo!` is still called.")
+  (undo! [cluster fault]
+    "Ends a fault, also one that was injected in part or is undone already. Does not wait for the
+    cluster to heal.")
+  (close! [cluster]
+    "Releases what opening it has set up. May be called twice, and from a shutdown hook."))
+
+(defn success? [response]
+  (<= 200 (:status response) 299))
+
+(defn call
+  "The body of a node's answer. Throws an IOException unless it is a success."
+  ([cluster node method path] (call cluster node method path nil))
+  ([cluster node method path body]
+   (let [response (request cluster node method path body)]
+     (if (success? response)
+       (:body response)
+       (throw (IOException. (format "node %s answered %s %s with %d: %s"
+                                    node (str/upper-case (name method)) path
+                                    (:status response) (pr-str (:body response)))))))))
