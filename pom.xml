@@ -71,6 +71,8 @@
     <!-- Every JVM that runs our code: what it may do, and checks that are on in tests. -->
     <ashlar.jvm.flags>--enable-native-access=ALL-UNNAMED</ashlar.jvm.flags>
     <ashlar.test.flags>-ea -Dio.netty.leakDetection.level=paranoid -Dio.netty.noUnsafe=true</ashlar.test.flags>
+    <!-- A unit test's JVM ends before the optimizing compiler has paid for its CPU time. -->
+    <ashlar.unit.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</ashlar.unit.flags>
     <argLine/>
     <!-- Runs what was built, within the build: the toolchain's. -->
     <ashlar.java>java</ashlar.java>
@@ -219,7 +221,7 @@
         <version>3.6.1</version>
         <configuration>
           <skipTests>${skipUTs}</skipTests>
-          <argLine>${argLine} ${ashlar.jvm.flags} ${ashlar.test.flags}</argLine>
+          <argLine>${argLine} ${ashlar.jvm.flags} ${ashlar.test.flags} ${ashlar.unit.flags}</argLine>
         </configuration>
       </plugin>
     </plugins>

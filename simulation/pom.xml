@@ -14,4 +14,9 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-iscsi-frontend</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <properties>
+    <!-- The simulation runs long enough for the optimizing compiler. -->
+    <ashlar.unit.flags>-XX:+UseParallelGC</ashlar.unit.flags>
+  </properties>
 </project>

@@ -13,7 +13,11 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Order;
@@ -114,14 +118,30 @@ final class ReleasedDataIT {
         return words;
     }
 
+    /** Exports every volume and snapshot, through all nodes at once. */
     private static void assertContents(DevCluster cluster, JsonNode digests) throws Exception {
-        Path image = cluster.directory().resolve("export.img");
-        for (var digest : digests.properties()) {
-            cluster.ashlar(1, "volume", "export", "--clear", digest.getKey(), image.toString())
-                    .orThrow();
-            assertThat(sha256(image)).as(digest.getKey()).isEqualTo(digest.getValue().asString());
-            Files.delete(image);
+        Map<String, Future<String>> found = new TreeMap<>();
+        try (ExecutorService exports = Executors.newFixedThreadPool(DevCluster.NODES)) {
+            for (String name : digests.propertyNames()) {
+                int node = found.size() % DevCluster.NODES + 1;
+                found.put(name, exports.submit(() -> exportedDigest(cluster, node, name)));
+            }
         }
+        assertThat(found).isNotEmpty();
+        for (var each : found.entrySet()) {
+            assertThat(each.getValue().get())
+                    .as(each.getKey())
+                    .isEqualTo(digests.path(each.getKey()).asString());
+        }
+    }
+
+    private static String exportedDigest(DevCluster cluster, int node, String name)
+            throws Exception {
+        Path image = cluster.directory().resolve(name + ".img");
+        cluster.ashlar(node, "volume", "export", "--clear", name, image.toString()).orThrow();
+        String digest = sha256(image);
+        Files.delete(image);
+        return digest;
     }
 
     private static String sha256(Path file) throws Exception {

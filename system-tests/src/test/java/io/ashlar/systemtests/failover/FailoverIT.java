@@ -31,9 +31,25 @@ final class FailoverIT {
             MultipathOptions.DEFAULT.withGiveUp(Duration.ofMinutes(5));
 
     @Test
-    @Order(1)
-    void hostGoesOnWhenItsOwnIngressIsAmongTheKilled(DevCluster cluster) throws Exception {
+    @Order(0)
+    void hostGoesOnWhenTheOwnerIsKilled(DevCluster cluster) throws Exception {
         // Protects R1, R5 and F1 where it matters: a real cluster, a host that repeats, kill -9.
+        underLoad(cluster, (outage, owner, _) -> outage.run(owner));
+    }
+
+    @Test
+    @Order(1)
+    @Tag("failover")
+    void hostGoesOnWhenItsOwnIngressIsAmongTheKilled(DevCluster cluster) throws Exception {
+        // Protects a second failover, which depends on the node that has just caught up.
+        underLoad(cluster, OneNodeDown::run);
+    }
+
+    private interface Kills {
+        void run(OneNodeDown outage, int owner, int backup) throws Exception;
+    }
+
+    private static void underLoad(DevCluster cluster, Kills kills) throws Exception {
         int lun = cluster.volume(VOLUME, SIZE);
         int owner = cluster.owner(1, VOLUME);
         int backup = owner % DevCluster.NODES + 1;
@@ -42,7 +58,7 @@ final class FailoverIT {
             load.fill(host);
             load.start(host);
             try {
-                new OneNodeDown(cluster, VOLUME, load::check).run(owner, backup);
+                kills.run(new OneNodeDown(cluster, VOLUME, load::check), owner, backup);
                 finish(cluster, lun, load, host);
             } finally {
                 print(load, host);
