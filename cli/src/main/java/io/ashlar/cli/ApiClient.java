@@ -175,6 +175,24 @@ public final class ApiClient {
         throw unreachable(silent);
     }
 
+    /** The response, whatever its status, of the first node that accepts the connection. */
+    HttpResponse<byte[]> once(String method, String path, @Nullable JsonNode body) {
+        String key = method.equals("GET") ? "" : UUID.randomUUID().toString();
+        List<String> silent = new ArrayList<>();
+        for (URI node : nodes) {
+            try {
+                return send(node, method, path, body, key);
+            } catch (ConnectException | HttpConnectTimeoutException e) {
+                silent.add(node + " (" + Reason.of(e) + ")");
+            } catch (IOException e) {
+                throw CliException.failed(
+                        "%s did not answer (%s): the request may or may not have taken effect"
+                                .formatted(node, Reason.of(e)));
+            }
+        }
+        throw unreachable(silent);
+    }
+
     List<URI> nodes() {
         return nodes;
     }

@@ -52,6 +52,7 @@ public final class Main implements Runnable {
                             Map.entry("scrub", ScrubCommand.class),
                             Map.entry("job", JobCommand.class),
                             Map.entry("cluster", ClusterCommand.class),
+                            Map.entry("api", ApiCommand.class),
                             Map.entry("top", TopCommand.class),
                             Map.entry("dev", DevCommand.class)));
 

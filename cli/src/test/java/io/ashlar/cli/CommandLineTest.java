@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.api.StatisticsSchemas;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -141,6 +143,44 @@ class CommandLineTest {
                             assertThat(out.toString()).contains("  " + line.split("  # ")[0]));
             open.addAll(command.getSubcommands().values());
         }
+    }
+
+    /** Protects scripts: they get the status and the exact bytes, also of a refusal. */
+    @Test
+    void apiSendsOneRequestAndPrintsTheResponseUnchanged() throws IOException {
+        String refusal = "{\"code\":\"exists\",\"message\":\"it exists\",\"remedy\":\"rename\"}";
+        answers.put("/v1/volumes", refusal);
+        status = 409;
+        String nodes = "127.0.0.1:" + freePort() + "," + api + "," + api;
+        String[] words = {
+            "api",
+            "post",
+            "/v1/volumes?dryRun=true",
+            "--body",
+            "{\"name\": \"db\"}",
+            "--include",
+            "--api",
+            nodes
+        };
+        var body = new ByteArrayOutputStream();
+        var before = System.out;
+        System.setOut(new PrintStream(body, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(ashlar(words)).isEqualTo(1);
+        } finally {
+            System.setOut(before);
+        }
+        assertThat(requests).containsExactly("POST /v1/volumes {\"name\":\"db\"}");
+        assertThat(queries).containsExactly("dryRun=true");
+        assertThat(out.toString()).startsWith("409 ");
+        assertThat(body.toString(StandardCharsets.UTF_8)).isEqualTo(refusal);
+        assertThat(err.toString()).contains("it exists; rename");
+
+        assertThat(ashlar("api", "GET", "v1/status", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("api", "GET", "/v1/a b", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("api", "PUT", "/v1/x", "--body", "{", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("api", "GET", "/v1/x", "--api", "127.0.0.1:" + freePort())).isEqualTo(3);
+        assertThat(requests).hasSize(1);
     }
 
     /** Protects who types 'help' first. */

@@ -37,7 +37,7 @@ paths:
       summary: This document.
       description: >-
         `info.version` increases when something is added.
-      x-ashlar-verbs: []
+      x-ashlar-verbs: [api]
       responses:
         '200':
           description: An OpenAPI document

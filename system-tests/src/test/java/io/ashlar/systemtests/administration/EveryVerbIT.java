@@ -260,6 +260,7 @@ final class EveryVerbIT {
 
     private static void theCluster(DevCluster cluster, Verbs verbs) throws Exception {
         verbs.run("status");
+        verbs.run("api", "GET", "/v1/openapi.json");
         verbs.run("capacity");
         assertThat(verbs.run("capacity", "--lose", "2").path("loss").path("problems")).isNotEmpty();
         assertThat(verbs.run("audit").toString())
