@@ -30,6 +30,7 @@
     <module>cli</module>
     <module>benchmarks</module>
     <module>system-tests</module>
+    <module>chaos-tests</module>
   </modules>
 
   <properties>

@@ -26,6 +26,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
+        <executions>
+          <!-- The initiators and cluster fixtures, for chaos-tests. -->
+          <execution><goals><goal>test-jar</goal></goals></execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,0 +1,122 @@
+(ns ashlar.chaos.checker
+  "Runs all checkers on a run: {:history :logs :replicas :options :violations :problems}.
+
+  `ashlar.chaos.calls` describes the history, and each checker the calls of its workload. The options
+  :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
+  (:require [ashlar.chaos.calls :as calls]
+            [ashlar.chaos.checker.admin :as admin]
+            [ashlar.chaos.checker.logs :as logs]
+            [ashlar.chaos.checker.progress :as progress]
+            [ashlar.chaos.checker.register :as register]
+            [ashlar.chaos.checker.replicas :as replicas]
+            [ashlar.chaos.checker.snapshot :as snapshot]
+            [ashlar.chaos.checker.transfer :as transfer]
+            [ashlar.chaos.checker.verdict :as verdict]
+            [ashlar.chaos.waits :as waits]
+            [clojure.string :as str])
+  (:import (java.util.concurrent ExecutionException FutureTask TimeUnit TimeoutException)))
+
+(def ^:private progress-timeout-seconds 60)
+(def ^:private analysis-timeout-seconds 300)
+
+(defn- bounded
+  "The result of an analysis, or :unknown if it throws or takes too long."
+  [seconds analysis]
+  (let [task (FutureTask. ^Callable analysis)]
+    (doto (Thread. task "checker") (.setDaemon true) .start)
+    (try
+      (.get task (long (* 1000 seconds)) TimeUnit/MILLISECONDS)
+      (catch TimeoutException _
+        (.cancel task true)
+        (verdict/unknown (format "the analysis timed out after %s s" seconds)))
+      (catch ExecutionException e
+        (verdict/unknown (str "the analysis failed: " (ex-cause e)))))))
+
+(defn- check-errors
+  "`violations` are texts: what initiators saw that iSCSI or NVMe forbids."
+  [all-calls violations]
+  (verdict/of (format "%,d calls" (count all-calls))
+              (concat (for [call all-calls
+                            :when (:hard-error? (:completion call))]
+                        (verdict/anomaly :hard-error
+                                         (str "A client got an error that it does not retry: " (calls/error call))
+                                         [call]
+                                         []))
+                      (map #(verdict/anomaly :protocol-violation %) violations))))
+
+(defn- check-completion
+  "`problems` are texts: what kept the harness from doing what it had planned."
+  [problems]
+  (if (seq problems)
+    (verdict/unknown (str/join "; " problems))
+    (verdict/of "the run went as planned" [])))
+
+(defn- operation-counts
+  "Rows of {:workload :protocol :f :ok :fail :info}."
+  [all-calls]
+  (->> (frequencies (map (juxt calls/workload calls/protocol calls/f calls/outcome) all-calls))
+       (reduce (fn [rows [id n]] (assoc-in rows [(pop id) (peek id)] n)) (sorted-map))
+       (mapv (fn [[[workload protocol f] outcomes]]
+               (merge {:workload workload :protocol protocol :f f :ok 0 :fail 0 :info 0} outcomes)))))
+
+(defn- history-analyses
+  "Pairs of a checker's name and its analysis, for the workloads that ran."
+  [all-calls]
+  (let [{transfers :transfer snapshots :snapshot administration :admin :as workloads}
+        (group-by calls/workload all-calls)
+        registers (concat (:register workloads) snapshots)]
+    (cond-> []
+      (seq registers) (conj [:linearizable #(register/check-linearizable registers)]
+                            [:stale-writes #(register/check-stale-writes registers)])
+      transfers (conj [:transfers #(transfer/check transfers)])
+      snapshots (conj [:snapshots #(snapshot/check snapshots)])
+      administration (conj [:administration #(admin/check administration)]))))
+
+(defn check
+  "{:valid? true, false or :unknown, :checkers {name result}, :operations [...], :pauses {kind ...}}"
+  [{:keys [history options] :as run}]
+  (let [all-calls (calls/pair history)
+        faults (calls/faults history)
+        all-waits (waits/of all-calls)
+        progress-limit (or (:progress-timeout-seconds options) progress-timeout-seconds)
+        analysis-limit (or (:analysis-timeout-seconds options) analysis-timeout-seconds)
+        analyses (conj (history-analyses all-calls)
+                       [:client-errors #(check-errors all-calls (:violations run))]
+                       [:progress #(progress/check all-calls all-waits faults progress-limit)]
+                       [:replicas #(replicas/check (:replicas run))]
+                       [:logs #(logs/check (:logs run) faults)]
+                       [:completion #(check-completion (:problems run))])
+        checkers (apply array-map (mapcat (fn [[id analysis]] [id (bounded analysis-limit analysis)]) analyses))]
+    {:valid? (verdict/combine (map :valid? (vals checkers)))
+     :checkers checkers
+     :operations (operation-counts all-calls)
+     :pauses (waits/pauses all-waits faults)}))
+
+(defn- pause-text [seconds]
+  (if seconds (format "%.2f s" seconds) "-"))
+
+(defn pause-table
+  "Rows of text; the first is the heading."
+  [results]
+  (cons ["fault" "count" "alone" "with a majority" "any"]
+        (for [[kind pause] (:pauses results)]
+          (into [(name kind) (str (:count pause))] (map (comp pause-text pause)) [:alone :with-majority :any]))))
+
+(defn operation-totals [results]
+  (let [[ok fail info] (for [outcome [:ok :fail :info]] (reduce + (map outcome (:operations results))))]
+    (format "%,d operations: %,d ok, %,d failed, %,d indeterminate" (+ ok fail info) ok fail info)))
+
+(defn summary
+  "The results as lines of text."
+  [results]
+  (concat
+   [(operation-totals results) ""]
+   (when (seq (:pauses results))
+     (concat ["longest pause of block I/O:"]
+             (map #(apply format "  %-18s %5s %9s %16s %9s" %) (pause-table results))
+             [""]))
+   (mapcat (fn [[id result]]
+             (cons (format "%-15s %-8s %s" (name id) (verdict/label (:valid? result)) (:summary result))
+                   (for [anomaly (take 3 (:anomalies result))]
+                     (str "    " (:explanation anomaly) (some->> (:text anomaly) (re-find #".{1,200}") (str "\n      "))))))
+           (:checkers results))))

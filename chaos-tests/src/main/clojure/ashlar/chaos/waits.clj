@@ -1,0 +1,75 @@
+(ns ashlar.chaos.waits
+  "The periods in which clients waited for the cluster, and the pause that each kind of fault caused."
+  (:require [ashlar.chaos.calls :as calls]))
+
+(def ^:private retry-gap-nanos
+  "A client that tries again within this time is still waiting."
+  5000000000)
+
+(def ^:private wait-min-nanos 10000000)
+
+(def ^:private watched? #{:read :write :transfer :snapshot :read-snapshot :create :delete :list})
+
+(defn answered? [call]
+  (or (calls/ok? call)
+      (and (calls/failed? call) (contains? #{"miscompare" "exists" "not_found"} (calls/error call)))))
+
+(defn- wait-of [call]
+  {:from (calls/start-time call) :to (calls/end-time call) :first call :last call})
+
+(defn- outages
+  "The periods in which these calls kept failing, each up to the next answer."
+  [similar-calls]
+  (loop [[call & more] (sort-by :end similar-calls)
+         last-answer Long/MIN_VALUE
+         outage nil
+         found []]
+    (if-not call
+      (cond-> found outage (conj outage))
+      (let [own (update (wait-of call) :from max last-answer)
+            continues? (and outage (<= (:from own) (+ (:to outage) retry-gap-nanos)))
+            extended (if continues? (assoc (min-key :from own outage) :to (:to own) :last call) own)
+            found (cond-> found (and outage (not continues?)) (conj outage))]
+        (if (answered? call)
+          (recur more (long (:to own)) nil (cond-> found continues? (conj extended)))
+          (recur more last-answer extended found))))))
+
+(defn- outages-by [similarity all-calls]
+  (let [affected (into #{} (comp (remove answered?) (keep similarity)) all-calls)]
+    (when (seq affected)
+      (mapcat outages (vals (group-by similarity (filter (comp affected similarity) all-calls)))))))
+
+(defn of
+  "The waits of 10 ms or more, as {:from time :to time :first call :last call}: each call's latency, and
+  the outages of each block and of each function of a workload over a protocol."
+  [all-calls]
+  (let [completed (filterv #(and (:completion %) (watched? (calls/f %))) all-calls)]
+    (filterv #(>= (- (:to %) (:from %)) wait-min-nanos)
+             (concat (map wait-of completed)
+                     (outages-by calls/block completed)
+                     (outages-by (juxt calls/workload calls/protocol calls/f) completed)))))
+
+(defn overlap? [a b]
+  (and (< (:from a) (:to b)) (< (:from b) (:to a))))
+
+(defn seconds [{:keys [from to]}]
+  (/ (- to from) 1e9))
+
+(defn pauses
+  "For each kind of fault, its :count and the longest wait for block I/O, in seconds, that overlapped
+  one: :alone for faults on an otherwise healthy cluster, :with-majority for waits during which no fault
+  suspended the obligation to make progress, and :any. Nil where there was no such fault."
+  [waits faults]
+  (let [longest-first (sort-by seconds > (filter (comp calls/block :first) waits))
+        suspensions (remove :majority? faults)
+        obliged (remove (fn [wait] (some #(overlap? wait %) suspensions)) longest-first)
+        longest (fn [candidates during]
+                  (when (seq during)
+                    (or (some (fn [wait] (when (some #(overlap? wait %) during) (seconds wait))) candidates)
+                        0.0)))]
+    (into (sorted-map)
+          (for [[kind same-kind] (group-by :kind faults)]
+            [kind {:count (count same-kind)
+                   :alone (longest longest-first (filter :alone? same-kind))
+                   :with-majority (longest obliged (filter :majority? same-kind))
+                   :any (longest longest-first same-kind)}]))))
