@@ -187,6 +187,13 @@ final class DeployIT {
     }
 
     @Test
+    @Order(4)
+    void theChaosHarnessTestsTheClusterAndLeavesItAsItWas() throws Exception {
+        new DeployedChaos(SERVERS, NODES).verify();
+        assertImageIsReadThrough(NODES.getFirst());
+    }
+
+    @Test
     @Order(5)
     void aFourthNodeJoinsButItsUsedDiskIsErasedOnlyOnRequest() throws Exception {
         addNode(4);
