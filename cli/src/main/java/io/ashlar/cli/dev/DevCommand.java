@@ -56,6 +56,11 @@ public final class DevCommand implements Runnable {
     private boolean detach;
 
     @Option(
+            names = "--no-start",
+            description = "Only create its directory; 'ashlar dev start-node' starts each node.")
+    private boolean noStart;
+
+    @Option(
             names = "--nodes",
             paramLabel = "N",
             description = "1, 3 or 5; default: ${DEFAULT-VALUE}.")
@@ -130,6 +135,10 @@ public final class DevCommand implements Runnable {
         DevCluster cluster;
         try {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
+            if (noStart) {
+                say("the cluster in " + directory + " is created");
+                return;
+            }
             boolean running = cluster.nodes().stream().anyMatch(n -> n.process().isPresent());
             if (running && !detach) {
                 throw CliException.failed(
