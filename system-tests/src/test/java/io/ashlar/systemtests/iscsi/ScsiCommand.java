@@ -19,6 +19,7 @@ public record ScsiCommand(int lun, byte[] cdb, byte[] dataOut, int dataInBytes) 
     private static final int WRITE_10 = 0x2a;
     private static final int SYNCHRONIZE_CACHE_10 = 0x35;
     private static final int READ_16 = 0x88;
+    private static final int COMPARE_AND_WRITE = 0x89;
     private static final int WRITE_16 = 0x8a;
     private static final int WRITE_SAME_16 = 0x93;
     private static final int SERVICE_ACTION_IN_16 = 0x9e;
@@ -105,6 +106,15 @@ public record ScsiCommand(int lun, byte[] cdb, byte[] dataOut, int dataInBytes) 
                 cdb(READ_16).putLong(2, lba).putInt(10, blocks).array(),
                 NONE,
                 Math.multiplyExact(blocks, blockBytes));
+    }
+
+    /** Writes {@code data} if the blocks hold {@code expected}. */
+    public static ScsiCommand compareAndWrite(
+            int lun, long lba, byte[] expected, byte[] data, int blockBytes) {
+        ByteBuffer cdb = cdb(COMPARE_AND_WRITE).putLong(2, lba);
+        cdb.put(13, (byte) (data.length / blockBytes));
+        byte[] both = ByteBuffer.allocate(2 * data.length).put(expected).put(data).array();
+        return new ScsiCommand(lun, cdb.array(), both, 0);
     }
 
     /** WRITE SAME(16) with UNMAP and NDOB: the blocks read as zeros then. */

@@ -94,6 +94,10 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
         return blocks;
     }
 
+    public int lun() {
+        return lun;
+    }
+
     public HostLog log() {
         return log;
     }
@@ -168,7 +172,7 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
                 if (result.isGood()) {
                     return result;
                 }
-                next = judge(path, command, result);
+                next = judge(path, command, result, lastFailure != null);
                 lastFailure = new IOException(result.toString());
             } catch (TimeoutException e) {
                 next = Attempt.OTHER_PATH;
@@ -252,7 +256,8 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
         }
     }
 
-    private Attempt judge(Path path, ScsiCommand command, ScsiResult result) throws HardError {
+    private Attempt judge(Path path, ScsiCommand command, ScsiResult result, boolean isRetry)
+            throws HardError {
         switch (result.status()) {
             case ScsiResult.BUSY -> {
                 log.add(Event.BUSY);
@@ -267,7 +272,7 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
                 return Attempt.SAME_PATH_LATER;
             }
             case ScsiResult.CHECK_CONDITION -> {}
-            default -> throw new HardError(command, result);
+            default -> throw new HardError(command, result, isRetry);
         }
         switch (result.senseKey()) {
             case ScsiResult.UNIT_ATTENTION -> {
@@ -289,7 +294,7 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
                 path.fail(result.toString());
                 return Attempt.OTHER_PATH;
             }
-            default -> throw new HardError(command, result);
+            default -> throw new HardError(command, result, isRetry);
         }
     }
 

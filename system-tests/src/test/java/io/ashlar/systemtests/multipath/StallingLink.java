@@ -28,10 +28,10 @@ public final class StallingLink implements AutoCloseable {
     private static final Duration OLD_BYTES_FIRST = Duration.ofMillis(500);
     private static final Duration LINGER = Duration.ofMillis(1000);
 
-    private final InetSocketAddress portal;
     private final ServerSocket server;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition flowing = lock.newCondition();
+    private volatile InetSocketAddress portal;
     private boolean stalled;
     private boolean closed;
 
@@ -50,6 +50,11 @@ public final class StallingLink implements AutoCloseable {
     /** Where the host should connect to. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.getLocalSocketAddress();
+    }
+
+    /** New connections go to another portal. */
+    public void redirect(InetSocketAddress other) {
+        portal = other;
     }
 
     /** From now on nothing comes out at either end. */

@@ -4,17 +4,22 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 
 /**
  * One path of a host to a node: an admin queue and one I/O queue, for namespaces with blocks of 512
- * bytes. It sends no keep-alives and asks for no asynchronous events.
+ * bytes. It sends no keep-alives, and asks for no asynchronous events unless told to.
  */
 public final class NvmeController implements AutoCloseable {
     /** The status after which a multipath host retries a command. */
     public static final int PATH_ERROR = 0x300;
 
     private static final int BLOCK_BYTES = 512;
+    private static final int SET_FEATURES = 0x09;
+    private static final int EVENT_REQUEST = 0x0C;
+    private static final int EVENT_CONFIGURATION = 0x0B;
+    private static final int ANA_CHANGE_NOTICES = 1 << 11;
     private static final int FABRICS = 0x7F;
     private static final int ANY_CONTROLLER = 0xFFFF;
     private static final int ENABLE = 0x0046_0001;
@@ -26,12 +31,49 @@ public final class NvmeController implements AutoCloseable {
 
     public NvmeController(InetSocketAddress port, String subsystem, String host)
             throws IOException {
-        admin = new NvmeQueue(port);
-        int id = (int) connect(admin, 0, ANY_CONTROLLER, subsystem, host) & 0xFFFF;
-        ByteBuffer enable = NvmeQueue.entry(FABRICS, 0x00).putInt(44, 0x14).putInt(48, ENABLE);
-        succeeded(admin.execute(enable, NONE, 0));
-        io = new NvmeQueue(port);
-        connect(io, 1, id, subsystem, host);
+        this(port, subsystem, host, Duration.ofSeconds(30));
+    }
+
+    /**
+     * @param timeout for each answer; after it the controller must be closed
+     */
+    NvmeController(InetSocketAddress port, String subsystem, String host, Duration timeout)
+            throws IOException {
+        admin = new NvmeQueue(port, timeout);
+        NvmeQueue opened = null;
+        try {
+            int id = (int) connect(admin, 0, ANY_CONTROLLER, subsystem, host) & 0xFFFF;
+            ByteBuffer enable = NvmeQueue.entry(FABRICS, 0x00).putInt(44, 0x14).putInt(48, ENABLE);
+            succeeded(admin.execute(enable, NONE, 0));
+            opened = new NvmeQueue(port, timeout);
+            connect(opened, 1, id, subsystem, host);
+        } catch (IOException e) {
+            admin.close();
+            if (opened != null) {
+                opened.close();
+            }
+            throw e;
+        }
+        io = opened;
+    }
+
+    /** Keeps an event request outstanding, as Linux does, so that the node can ping this host. */
+    void requestEvents() throws IOException {
+        ByteBuffer configure = NvmeQueue.entry(SET_FEATURES, 0);
+        configure.putInt(40, EVENT_CONFIGURATION).putInt(44, ANA_CHANGE_NOTICES);
+        succeeded(admin.execute(configure, NONE, 0));
+        admin.disableTimeout();
+        Thread.ofVirtual().start(this::replaceEventRequests);
+    }
+
+    private void replaceEventRequests() {
+        try {
+            while (true) {
+                succeeded(admin.execute(NvmeQueue.entry(EVENT_REQUEST, 0), NONE, 0));
+            }
+        } catch (IOException e) {
+            // The controller has ended, which its next I/O command reports.
+        }
     }
 
     private static long connect(
@@ -48,7 +90,7 @@ public final class NvmeController implements AutoCloseable {
     private static NvmeQueue.Completion succeeded(NvmeQueue.Completion completion)
             throws IOException {
         if (completion.status() != 0) {
-            throw new IOException("status 0x" + Integer.toHexString(completion.status()));
+            throw new NvmeError(completion.status());
         }
         return completion;
     }

@@ -6,10 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.time.Duration;
 
 /** One connection of a host, without digests, with one command in flight at a time. */
 final class NvmeQueue implements AutoCloseable {
-    private static final int TIMEOUT_MILLIS = 30_000;
     private static final int INITIALIZE_BYTES = 128;
     private static final int COMMON_HEADER_BYTES = 8;
     private static final int CAPSULE_HEADER_BYTES = 72;
@@ -26,14 +26,26 @@ final class NvmeQueue implements AutoCloseable {
     private final DataInputStream in;
     private int commandId;
 
-    NvmeQueue(InetSocketAddress address) throws IOException {
-        socket.connect(address, TIMEOUT_MILLIS);
-        socket.setSoTimeout(TIMEOUT_MILLIS);
-        socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
-        ByteBuffer request = buffer(INITIALIZE_BYTES);
-        send(request.put(2, (byte) INITIALIZE_BYTES).putInt(4, INITIALIZE_BYTES).array());
-        in.skipNBytes(INITIALIZE_BYTES);
+    /**
+     * @param timeout for the connection, and for each answer
+     */
+    NvmeQueue(InetSocketAddress address, Duration timeout) throws IOException {
+        try {
+            socket.connect(address, (int) timeout.toMillis());
+            socket.setSoTimeout((int) timeout.toMillis());
+            socket.setTcpNoDelay(true);
+            in = new DataInputStream(socket.getInputStream());
+            ByteBuffer request = buffer(INITIALIZE_BYTES);
+            send(request.put(2, (byte) INITIALIZE_BYTES).putInt(4, INITIALIZE_BYTES).array());
+            in.skipNBytes(INITIALIZE_BYTES);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    void disableTimeout() throws IOException {
+        socket.setSoTimeout(0);
     }
 
     static ByteBuffer buffer(int bytes) {

@@ -28,6 +28,7 @@ final class CuttableDisk implements AutoCloseable {
     private final Path log;
     private final Path device;
     private final Path mountPoint;
+    private final String options;
     private Process daemon;
     private String loop = "";
 
@@ -37,8 +38,9 @@ final class CuttableDisk implements AutoCloseable {
      * @param directory for its files
      * @param mountPoint where it is mounted while power is there
      * @param bytes its size; the files are sparse
+     * @param options for mounting it
      */
-    CuttableDisk(Path directory, Path mountPoint, long bytes)
+    CuttableDisk(Path directory, Path mountPoint, long bytes, String options)
             throws IOException, InterruptedException {
         this.directory = Files.createDirectories(directory);
         kept = directory.resolve("kept.img");
@@ -46,6 +48,7 @@ final class CuttableDisk implements AutoCloseable {
         log = directory.resolve("log.img");
         device = directory.resolve("device");
         this.mountPoint = Files.createDirectories(mountPoint);
+        this.options = options;
         resize(kept, bytes);
         run("mkfs.ext4", "-q", kept.toString());
     }
@@ -90,7 +93,7 @@ final class CuttableDisk implements AutoCloseable {
         Waiting.until("the disk is there", TIMEOUT, () -> Files.size(device) > 0);
         askOneByOne();
         loop = run("losetup", "--find", "--show", device.toString()).strip();
-        run("mount", "-o", "discard", loop, mountPoint.toString());
+        run("mount", "-o", options, loop, mountPoint.toString());
     }
 
     /**
@@ -113,6 +116,10 @@ final class CuttableDisk implements AutoCloseable {
         return WriteLog.replay(log, kept, random);
     }
 
+    boolean isPowered() {
+        return daemon != null && daemon.isAlive();
+    }
+
     /** The file system finds no disk any more, and says so in the kernel's log. */
     private void release() throws InterruptedException {
         await("umount", mountPoint.toString()); // whoever was killed may still be on its way out
@@ -129,7 +136,7 @@ final class CuttableDisk implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        if (daemon != null && daemon.isAlive()) {
+        if (isPowered()) {
             Program.end(daemon);
             release();
         }

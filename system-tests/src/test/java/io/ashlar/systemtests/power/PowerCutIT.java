@@ -47,7 +47,7 @@ final class PowerCutIT {
         byte[] data = new byte[1 << 20];
         random.nextBytes(data);
         Path mounted = DIRECTORY.resolve("mounted");
-        try (CuttableDisk disk = new CuttableDisk(DIRECTORY, mounted, DISK_BYTES)) {
+        try (CuttableDisk disk = new CuttableDisk(DIRECTORY, mounted, DISK_BYTES, "discard")) {
             disk.start();
             Path flushed = mounted.resolve("flushed");
             Path written = mounted.resolve("written");
@@ -81,7 +81,7 @@ final class PowerCutIT {
     private void cut(int cuts) throws Exception {
         Path directory = DIRECTORY.resolve("cluster");
         int portOffset = Integer.getInteger("ashlar.portOffset", 0) + 300;
-        try (Rack rack = new Rack(directory, DISK_BYTES)) {
+        try (Rack rack = new Rack(directory, DISK_BYTES, "discard")) {
             rack.start();
             DevCluster cluster =
                     new DevCluster(

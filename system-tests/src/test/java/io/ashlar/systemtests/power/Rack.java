@@ -8,57 +8,71 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Where a cluster runs whose power can go. Each node has a disk of its own, so that none flushes
- * for the others, and the kernel's boot id is another one afterwards.
+ * Servers that can lose power, singly or together. Each node has a disk of its own, so that none
+ * flushes for the others, and the kernel's boot id is another one afterwards. Different nodes may
+ * be handled by different threads.
  */
-final class Rack implements AutoCloseable {
+public final class Rack implements AutoCloseable {
     private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Path directory;
-    private final Path bootId;
-    private final List<CuttableDisk> disks = new ArrayList<>();
+    private final long bytes;
+    private final String mountOptions;
+    private final Map<Integer, CuttableDisk> disks = new ConcurrentSkipListMap<>();
 
     /**
      * @param directory the cluster's; its nodes' are where the disks are mounted
      * @param bytes of each disk
      */
-    Rack(Path directory, long bytes) throws IOException, InterruptedException {
+    public Rack(Path directory, long bytes, String mountOptions)
+            throws IOException, InterruptedException {
         this.directory = directory;
-        this.bootId = directory.resolveSibling("boot-id");
+        this.bytes = bytes;
+        this.mountOptions = mountOptions;
         // A cluster that an earlier run founded here has lost its disks since.
         Program.run(TIMEOUT, "rm", "-rf", "--one-file-system", directory.toString()).orThrow();
+    }
+
+    /** Words before a command that is to see this server's boot id. */
+    public List<String> prefix(int node) {
+        String script = "mount --bind \"$0\" " + BOOT_ID + " && exec \"$@\"";
+        String bootId = bootId(node).toString();
+        return List.of("unshare", "--mount", "--propagation", "slave", "sh", "-c", script, bootId);
+    }
+
+    private Path bootId(int node) {
+        return directory.resolveSibling("boot-id" + node);
+    }
+
+    /** For a cluster whose nodes always lose power together, and so can share a boot id. */
+    DevCluster.Site site() {
+        return new DevCluster.Site(prefix(1), "127.0.0.", 1);
+    }
+
+    /** Powers the usual number of servers on. */
+    void start() throws IOException, InterruptedException {
         for (int node = 1; node <= DevCluster.NODES; node++) {
-            Path files = directory.resolveSibling("disk" + node);
-            disks.add(new CuttableDisk(files, directory.resolve("node" + node), bytes));
+            start(node);
         }
     }
 
-    /** For a cluster that is to run here. */
-    DevCluster.Site site() {
-        String inItsOwnView = "mount --bind " + bootId + " " + BOOT_ID + " && exec \"$@\"";
-        List<String> prefix =
-                List.of(
-                        "unshare",
-                        "--mount",
-                        "--propagation",
-                        "slave",
-                        "sh",
-                        "-c",
-                        inItsOwnView,
-                        "sh");
-        return new DevCluster.Site(prefix, "127.0.0.", 1);
-    }
-
-    /** Power is there. */
-    void start() throws IOException, InterruptedException {
-        Files.writeString(bootId, UUID.randomUUID() + "\n");
-        for (CuttableDisk disk : disks) {
-            disk.start();
+    /** Powers a server on, unless it is on. A new server gets an empty disk. */
+    public void start(int node) throws IOException, InterruptedException {
+        if (!disks.containsKey(node)) {
+            Path files = directory.resolveSibling("disk" + node);
+            Path mountPoint = directory.resolve("node" + node);
+            disks.put(node, new CuttableDisk(files, mountPoint, bytes, mountOptions));
+        }
+        if (!disks.get(node).isPowered()) {
+            Files.writeString(bootId(node), UUID.randomUUID() + "\n");
+            disks.get(node).start();
         }
     }
 
@@ -70,16 +84,29 @@ final class Rack implements AutoCloseable {
     List<WriteLog.Replay> cut(SplittableRandom random) throws IOException, InterruptedException {
         Program.run(TIMEOUT, "pkill", "-KILL", "-f", directory.toString());
         List<WriteLog.Replay> replays = new ArrayList<>();
-        for (CuttableDisk disk : disks) {
+        for (CuttableDisk disk : disks.values()) {
             replays.add(disk.cut(random));
         }
         return replays;
     }
 
+    /** Cuts the power of one server, whose node has been killed. */
+    public void cut(int node, SplittableRandom random) throws IOException, InterruptedException {
+        disks.get(node).cut(random);
+    }
+
+    /** Destroys the disk of a server, whose node has been killed. */
+    public void remove(int node) throws IOException, InterruptedException {
+        CuttableDisk disk = disks.remove(node);
+        if (disk != null) {
+            disk.close();
+        }
+    }
+
     @Override
     public void close() throws IOException, InterruptedException {
-        for (CuttableDisk disk : disks) {
-            disk.close();
+        for (int node : disks.keySet()) {
+            remove(node);
         }
     }
 }
