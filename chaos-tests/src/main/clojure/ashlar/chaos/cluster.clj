@@ -8,8 +8,9 @@
     :kill                     SIGKILL                                     start
     :pause                    SIGSTOP                                     SIGCONT
     :restart                  graceful shutdown; returns after the exit   start
-    :partition    :cuts       for each [from to], drop the packets from   let them pass
-                              one node to the other; hosts reach all
+    :partition    :cuts       for each [from to], drop what one node      let it pass
+                              sends to the other's listening ports;
+                              hosts reach all nodes
     :clock-jump   :seconds    step the wall clock, also backwards         step it back
     :power-loss   :seed       lose what the disks have not flushed        boot
     :full-disk                fill the data file system                   free the space
@@ -30,9 +31,10 @@
     "Where hosts reach a node: {:iscsi InetSocketAddress, :nvme InetSocketAddress or nil}.")
   (request [cluster node method path body]
     "The only access to the API. `method` is :get, :post, :put, :patch or :delete, `path` begins
-    with /v1/, and `body` is nil or data to send as JSON. Returns {:status integer, :body parsed
-    JSON with keywords as keys, or nil}. Throws java.net.ConnectException if the request was
-    certainly not sent, and another IOException if there is no answer within 30 seconds.")
+    with /v1/, and `body` is nil or data to send as JSON. Returns {:status :body}; the body
+    is parsed JSON with keywords as keys, a byte array if it is not JSON, or nil. Throws
+    java.net.ConnectException if the request was certainly not sent, and another IOException if
+    there is no answer within 30 seconds.")
   (logs [cluster]
     "What the nodes have logged since the cluster was opened: {node text-or-file}.")
   (unsupported [cluster]
@@ -58,3 +60,25 @@
        (throw (IOException. (format "node %s answered %s %s with %d: %s"
                                     node (str/upper-case (name method)) path
                                     (:status response) (pr-str (:body response)))))))))
+
+(defn try-call
+  "Like `call`, but nil instead of an IOException. An answer without a body is true."
+  [& arguments]
+  (try
+    (or (apply call arguments) true)
+    (catch IOException _ nil)))
+
+(defn ask
+  "The answer to a GET from the first node that gives one, or nil."
+  [cluster path]
+  (some #(try-call cluster % :get path) (nodes cluster)))
+
+(defn healthy?
+  "Whether every node sees all nodes up, and every placement group with all its replicas."
+  [cluster]
+  (every? (fn [node]
+            (let [status (try-call cluster node :get "/v1/status")]
+              (and (= "HEALTHY" (:health status))
+                   (every? #(and (:up %) (:inTouch %) (= (:replicas %) (:planned %)))
+                           (:nodes status)))))
+          (nodes cluster)))

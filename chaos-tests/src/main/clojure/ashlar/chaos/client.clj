@@ -1,0 +1,133 @@
+(ns ashlar.chaos.client
+  "Multipath hosts and API clients. Their calls return completions for the history: a map with
+  :type :ok, :fail (certainly no effect) or :info (indeterminate)."
+  (:require [ashlar.chaos.cluster :as cluster]
+            [ashlar.chaos.generator :as generator]
+            [ashlar.chaos.paths :as paths]
+            [ashlar.chaos.scratch :as scratch]
+            [clojure.string :as str])
+  (:import (io.ashlar.systemtests.iscsi ScsiCommand SessionOptions)
+           (io.ashlar.systemtests.multipath HardError MultipathClient MultipathOptions)
+           (io.ashlar.systemtests.nvme NvmeError NvmeMultipath)
+           (java.io IOException)
+           (java.net ConnectException)
+           (java.time Duration)))
+
+(def sector-bytes 512)
+
+(def ^:private timeouts
+  "Shorter than a failover, so that hosts often abandon commands that can still take effect."
+  (MultipathOptions. (Duration/ofSeconds 2) (Duration/ofSeconds 1) (Duration/ofSeconds 3)
+                     (Duration/ofMillis 500) (Duration/ofSeconds 5) (Duration/ofSeconds 30)))
+
+(def ^:private scsi-miscompare 0x1d00)
+(def ^:private scsi-out-of-space 0x2707)
+(def ^:private nvme-out-of-space 0x081)
+
+(defprotocol Host
+  (read-sectors [host volume sector length])
+  (write-sectors [host volume sector data])
+  (select-path [host index] "Has the next command start on a path, unless the host follows ALUA.")
+  (disconnect [host] "Returns the target's protocol violations that the host has seen."))
+
+(defrecord IscsiHost [id protocol units]
+  Host
+  (read-sectors [_ volume sector length]
+    (MultipathClient/.read (units (:name volume)) sector (quot length sector-bytes)))
+  (write-sectors [_ volume sector data]
+    (MultipathClient/.write (units (:name volume)) sector data))
+  (select-path [_ _] nil)
+  (disconnect [_]
+    (run! MultipathClient/.kill (vals units))
+    (mapcat #(.violations (MultipathClient/.log %)) (vals units))))
+
+(defrecord NvmeHost [id protocol ^NvmeMultipath multipath]
+  Host
+  (read-sectors [_ volume sector length] (.read multipath (:id volume) sector length))
+  (write-sectors [_ volume sector data] (.write multipath (:id volume) sector data))
+  (select-path [_ index] (.select multipath index))
+  (disconnect [_] (.close multipath) []))
+
+(defn- register [{:keys [hosts]} host]
+  (swap! hosts conj host)
+  host)
+
+(defn iscsi-host
+  "A host for many threads, with a session to each node. Each volume has an initiator of its own."
+  [{:keys [scratch paths target] :as env} id volumes]
+  (let [attach (fn [index volume]
+                 (let [host (scratch/create-host! scratch :iscsi (str id "-" index) [volume])
+                       sessions (for [address (paths/addresses paths :iscsi)]
+                                  (.withInitiatorName (SessionOptions/of address target)
+                                                      (:name host)))
+                       lun (get-in host [:luns (:name volume)])]
+                   [(:name volume) (MultipathClient/open (vec sessions) lun timeouts)]))]
+    (register env (->IscsiHost id :iscsi (into {} (map-indexed attach) volumes)))))
+
+(defn nvme-host
+  "A host for one thread. If it asks for `events?`, nodes ping it; otherwise they refuse a write
+  after a change of path. It is an iSCSI host if the cluster does not serve NVMe/TCP."
+  [{:keys [scratch paths target] :as env} id volumes events?]
+  (if-let [addresses (not-empty (paths/addresses paths :nvme))]
+    (let [host (scratch/create-host! scratch :nvme id volumes)
+          subsystem (str/replace-first target #"^iqn" "nqn")]
+      (register env (->NvmeHost id :nvme (NvmeMultipath. addresses subsystem (:name host) timeouts
+                                                         (boolean events?)))))
+    (iscsi-host env id volumes)))
+
+(defn attributes
+  "What the history says about a host's operations."
+  [host]
+  {:host (:id host) :protocol (:protocol host)})
+
+(defn- failure
+  "Any error that a host would pass on to its application is a :hard-error?, except a full disk."
+  [type ^IOException e]
+  (let [hard? (condp instance? e
+                HardError (not= scsi-out-of-space (.asc (HardError/.result e)))
+                NvmeError (not= nvme-out-of-space (NvmeError/.status e))
+                false)]
+    (cond-> {:type type :error (or (.getMessage e) (str e))}
+      hard? (assoc :hard-error? true))))
+
+(defn read!
+  "The completion's :value is what `decode` makes of the bytes."
+  [host volume sector length decode]
+  (try
+    {:type :ok :value (decode (read-sectors host volume sector length))}
+    (catch IOException e (failure :fail e))))
+
+(defn write! [host volume sector data]
+  (try
+    (write-sectors host volume sector data)
+    {:type :ok}
+    (catch IOException e (failure :info e))))
+
+(defn compare-and-write!
+  "For iSCSI hosts. After a retry, a miscompare may come from the command's own first attempt."
+  [host volume sector expected data]
+  (let [^MultipathClient unit (get-in host [:units (:name volume)])]
+    (try
+      (.execute unit (ScsiCommand/compareAndWrite (.lun unit) sector expected data sector-bytes))
+      {:type :ok}
+      (catch HardError e
+        (if (= scsi-miscompare (.asc (.result e)))
+          {:type (if (.wasRetried e) :info :fail) :error "miscompare"}
+          (failure :info e)))
+      (catch IOException e (failure :info e)))))
+
+(defn request!
+  "Sends a request to a random node, once. The completion of a success is `(success body)`."
+  [cluster random method path body success]
+  (let [node (generator/pick random (cluster/nodes cluster))
+        unknown (if (= :get method) :fail :info)]
+    (try
+      (let [{:keys [status body] :as response} (cluster/request cluster node method path body)
+            error (or (:code body) (str "status " status))]
+        (cond
+          (cluster/success? response) (assoc (success body) :type :ok)
+          (or (< status 500) (= "out_of_touch" error)) {:type :fail :error error}
+          (= 500 status) {:type unknown :error (str error ": " (:message body)) :hard-error? true}
+          :else {:type unknown :error error}))
+      (catch ConnectException _ {:type :fail :error "no connection"})
+      (catch IOException e {:type unknown :error (str e)}))))

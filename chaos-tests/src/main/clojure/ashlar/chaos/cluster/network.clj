@@ -1,0 +1,57 @@
+(ns ashlar.chaos.cluster.network
+  "A network namespace for each node, joined by a bridge. It needs root, and is meant for the
+  private network and mount namespaces that bin/chaos makes, with which it disappears."
+  (:require [clojure.string :as str])
+  (:import (io.ashlar.systemtests.cluster Program)
+           (java.time Duration)))
+
+(def subnet "198.51.100.")
+(def first-node 11)
+
+(def ^:private sink
+  "A gateway that does not exist. Packets routed to it vanish without an error for the sender."
+  (str subnet 254))
+
+(defn- address [node]
+  (str subnet (+ first-node node -1)))
+
+(defn- namespace-name [node]
+  (str "chaos" node))
+
+(defn- ip! [& words]
+  (.orThrow (Program/run (Duration/ofMinutes 1) {} (str/split (str/join " " (cons "ip" words)) #" "))))
+
+(defn create! []
+  (ip! "link set lo up")
+  ;; Without an address of its own, a bridge takes that of a port, and changes it with them.
+  (ip! "link add name chaos address 02:00:00:00:00:01 type bridge")
+  (ip! "addr add" (str subnet "1/24") "dev chaos")
+  (ip! "link set dev chaos up"))
+
+(defn add-node! [node]
+  (let [netns (namespace-name node)
+        inside! (partial ip! "-n" netns)]
+    (ip! "netns add" netns)
+    (ip! "link add name" netns "type veth peer name eth0 netns" netns)
+    (ip! "link set dev" netns "master chaos up")
+    (inside! "addr add" (str (address node) "/24") "dev eth0")
+    (inside! "link set lo up")
+    (inside! "link set eth0 up")
+    (inside! "neigh add" sink "lladdr 02:00:00:00:00:fe dev eth0 nud permanent")
+    (inside! "route add default via" sink "table 100")))
+
+(defn prefix
+  "Words before a command that is to run in a node's namespace."
+  [node]
+  ["nsenter" (str "--net=/run/netns/" (namespace-name node))])
+
+(defn- rule! [verb id [from to]]
+  ;; Listening ports are below the ephemeral range. The priority keeps faults' rules apart.
+  (ip! "-n" (namespace-name from) "rule" verb "priority" (inc (mod id 30000))
+       "to" (address to) "ipproto tcp dport 1-32767 table 100"))
+
+(defn cut! [id cut]
+  (rule! "add" id cut))
+
+(defn heal! [id cut]
+  (rule! "del" id cut))

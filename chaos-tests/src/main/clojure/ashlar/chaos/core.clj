@@ -1,0 +1,108 @@
+(ns ashlar.chaos.core
+  "One run: workloads and faults against a cluster, and then its final state.
+
+  A workload is a function of the environment that creates its volumes and hosts, and returns
+
+    :volumes  its volumes with data, which faults move, snapshot and clone
+    :workers  each {:host :millis :step}. A thread calls (step process random) again and again,
+              on average every so many milliseconds; see `ashlar.chaos.history/process`
+    :final    {:host :reads}: functions of a process, each called after the faults until it is :ok"
+  (:require [ashlar.chaos.client :as client]
+            [ashlar.chaos.cluster :as cluster]
+            [ashlar.chaos.concurrent :as concurrent]
+            [ashlar.chaos.generator :as generator]
+            [ashlar.chaos.history :as history]
+            [ashlar.chaos.nemesis :as nemesis]
+            [ashlar.chaos.paths :as paths]
+            [ashlar.chaos.replicas :as replicas]
+            [ashlar.chaos.scratch :as scratch]
+            [ashlar.chaos.workload.admin :as admin]
+            [ashlar.chaos.workload.register :as register]
+            [ashlar.chaos.workload.snapshot :as snapshot]
+            [ashlar.chaos.workload.transfer :as transfer])
+  (:import (java.util Random)))
+
+(def workloads
+  (array-map :register register/open :transfer transfer/open :snapshot snapshot/open
+             :admin admin/open))
+
+(defn- process [{:keys [recorder]} workload host]
+  (history/process recorder (merge {:workload workload} (some-> host client/attributes))))
+
+(defn- guarded
+  "Calls `f`. A failure is noted as a problem of the run, and ends the faults."
+  [{:keys [problems stop say]} what f]
+  (try
+    (f)
+    (catch Throwable e
+      (let [problem (str what ": " (if (ex-data e) (ex-message e) e))]
+        (say problem)
+        (swap! problems conj problem)
+        (deliver stop true)
+        nil))))
+
+(defn- start-workers! [env opened seed done]
+  (let [seeds (Random. (long seed))]
+    (vec (for [[workload {:keys [workers]}] opened
+               {:keys [host millis step]} workers
+               :let [random (Random. (.nextLong seeds))
+                     process (process env workload host)]]
+           (future
+             (guarded env (str "workload " (name workload))
+                      #(while (not (deref done (.nextLong random (* 2 (long millis))) false))
+                         (step process random))))))))
+
+(defn- final-reads! [env opened]
+  (doseq [[workload {{:keys [host reads]} :final}] opened
+          :let [process (process env workload host)]
+          read! reads]
+    (concurrent/wait-for (str "a final read of workload " (name workload)) 60
+                         #(let [completion (read! process)]
+                            (or (= :ok (:type completion)) (:hard-error? completion))))))
+
+(defn- exercise!
+  "Runs the workloads and the faults. Returns the final state of the replicas."
+  [{:keys [cluster stop interrupted say] :as env} {:keys [seed minutes faults] :as options}]
+  (let [opened (mapv (fn [workload] [workload ((workloads workload) env)]) (:workloads options))
+        env (assoc env :volumes (mapcat (comp :volumes second) opened))
+        done (promise)
+        workers (start-workers! env opened seed done)]
+    (say "the workloads are running")
+    (future (deref interrupted (long (* minutes 60000)) nil)
+            (deliver stop true))
+    (guarded env "fault" #(nemesis/run-episodes! env (generator/episodes seed faults)))
+    (say "the faults have ended")
+    (try
+      (nemesis/await-health! cluster interrupted)
+      (finally
+        (deliver done true)
+        (concurrent/join workers)))
+    (if (realized? interrupted)
+      {:error "the run was interrupted"}
+      (do (final-reads! env opened)
+          (replicas/final-state cluster (:volumes env) (some #{:bit-flip} faults))))))
+
+(defn run-test!
+  "Runs a test against a healthy cluster, undoes its faults, and deletes its volumes and hosts.
+  `options` has the :seed, the :minutes, and the kinds of :faults and :workloads. Delivering the
+  promise `interrupted` ends the run early. `say` prints a line of progress.
+
+  Returns what `ashlar.chaos.checker/check` takes, with the :problems that kept the run from
+  going as planned, and the protocol :violations that hosts have seen."
+  [cluster options interrupted say]
+  (when-not (concurrent/poll 30 #(cluster/healthy? cluster))
+    (throw (ex-info "the cluster is not healthy, so nothing was tested; see 'ashlar status'" {})))
+  (let [env {:cluster cluster :say say :interrupted interrupted :stop (promise)
+             :target (:target (cluster/ask cluster "/v1/status"))
+             :scratch (scratch/scratch cluster) :paths (paths/open cluster)
+             :recorder (history/recorder) :hosts (atom []) :problems (atom [])}
+        replicas (guarded env "run" #(exercise! env options))
+        violations (guarded env "hosts" #(mapv str (mapcat client/disconnect @(:hosts env))))]
+    (guarded env "paths" #(paths/close! (:paths env)))
+    (guarded env "cleanup" #(scratch/delete-all! (:scratch env)))
+    {:history (history/events (:recorder env))
+     :logs (guarded env "logs" #(cluster/logs cluster))
+     :replicas (or replicas {:error "the run did not reach its end"})
+     :options options
+     :violations violations
+     :problems @(:problems env)}))

@@ -1,0 +1,73 @@
+(ns ashlar.chaos.scratch
+  "The volumes and hosts of a run. Their names have a random prefix, and only the run's own hosts
+  see its volumes. Nothing else in the cluster is changed or deleted."
+  (:require [ashlar.chaos.cluster :as cluster]
+            [ashlar.chaos.concurrent :as concurrent]
+            [clojure.string :as str])
+  (:import (java.io IOException)))
+
+(defn scratch [cluster]
+  {:cluster cluster :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
+
+(defn qualified [{:keys [prefix]} short-name]
+  (str prefix short-name))
+
+(defn- change! [{:keys [cluster]} method path body]
+  (cluster/call cluster (first (cluster/nodes cluster)) method path body))
+
+(defn create-volume!
+  "Returns the volume as the API describes it. `settings` are fields of the request."
+  [scratch short-name settings]
+  (change! scratch :post "/v1/volumes" (assoc settings :name (qualified scratch short-name))))
+
+(defn- host-prefix [scratch protocol]
+  (str (case protocol :iscsi "iqn" :nvme "nqn") ".2026-11.io.ashlar:" (:prefix scratch)))
+
+(defn create-host!
+  "A host that sees these volumes: {:name :protocol :luns {volume-name lun}}."
+  [scratch protocol short-name volumes]
+  (let [host (str (host-prefix scratch protocol) short-name)
+        map! #(:lun (change! scratch :put (str "/v1/hosts/" host "/volumes/" %) {}))]
+    (change! scratch :post "/v1/hosts" {:name host})
+    {:name host :protocol protocol :luns (into {} (map (juxt identity map!)) (map :name volumes))}))
+
+(defn- own [{:keys [cluster]} node path prefixes]
+  (filter (fn [item] (some #(str/starts-with? (:name item) %) prefixes))
+          (cluster/call cluster node :get path)))
+
+(defn volumes
+  "The run's volumes that exist, as one node sees them."
+  [scratch node]
+  (own scratch node "/v1/volumes" [(:prefix scratch)]))
+
+(defn snapshot-path [volume-name snapshot-name]
+  (str "/v1/volumes/" volume-name "/snapshots/" snapshot-name))
+
+(defn volume-deletion-path [volume-name]
+  (str "/v1/volumes/" volume-name "?now=true"))
+
+(defn- leftovers
+  "The paths to delete. Clones come before the snapshots that they depend on."
+  [{:keys [cluster] :as scratch} node]
+  (doall
+   (concat
+    (for [{volume :name} (sort-by (comp - :id) (volumes scratch node))
+          path (conj (mapv #(snapshot-path volume (:name %))
+                           (cluster/call cluster node :get (str "/v1/snapshots?volume=" volume)))
+                     (volume-deletion-path volume))]
+      path)
+    (for [host (own scratch node "/v1/hosts" (map #(host-prefix scratch %) [:iscsi :nvme]))]
+      (str "/v1/hosts/" (:name host))))))
+
+(defn delete-all!
+  "Throws if something is left after two minutes."
+  [{:keys [cluster prefix] :as scratch}]
+  (concurrent/wait-for
+   (str "the deletion of the volumes and hosts named " prefix "*; delete them by hand") 120
+   (fn []
+     (let [node (rand-nth (vec (cluster/nodes cluster)))]
+       (try
+         (let [paths (leftovers scratch node)]
+           (run! #(cluster/try-call cluster node :delete %) paths)
+           (and (empty? paths) (:inTouch (cluster/call cluster node :get "/v1/status"))))
+         (catch IOException _ false))))))

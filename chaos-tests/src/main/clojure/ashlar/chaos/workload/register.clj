@@ -1,0 +1,70 @@
+(ns ashlar.chaos.workload.register
+  "Hosts of both protocols write unique values to the same blocks, and read them.
+
+  A host's retry can take effect a second time, after another host's write. That is correct for a
+  disk but not for a register, so a block has one writer at a time, until a write of that writer
+  is acknowledged."
+  (:require [ashlar.chaos.client :as client]
+            [ashlar.chaos.generator :as generator]
+            [ashlar.chaos.scratch :as scratch]
+            [ashlar.chaos.workload.blocks :as blocks])
+  (:import (java.util Random)))
+
+(def ^:private chunks 32)
+(def ^:private chunk-bytes (* 1024 1024))
+
+(def ^:private layout
+  "[sector bytes] in each chunk: whole 4 KiB blocks, and two sectors that share a block."
+  [[0 4096] [8 512] [9 512] [16 4096]])
+
+(defn- registers [label volume]
+  (for [chunk (range chunks)
+        [offset length] layout
+        :let [sector (+ (* chunk (quot chunk-bytes client/sector-bytes)) offset)]]
+    {:key [label sector] :volume volume :sector sector :length length}))
+
+(defn- choose
+  "Mostly one of a few hot registers. The others keep their values for long, which shows losses."
+  [^Random random {:keys [hot all]}]
+  (generator/pick random (if (< (.nextInt random 100) 85) hot all)))
+
+(defn- writer [{:keys [claimed counter] :as shared} host]
+  (let [unacknowledged (atom nil)
+        claim (fn [{:keys [key] :as register}]
+                (when-not (contains? (first (swap-vals! claimed conj key)) key) register))]
+    (fn [process ^Random random]
+      (when (zero? (.nextInt random 50))
+        (client/select-path host (.nextInt random 1000)))
+      (if-let [register (when (.nextBoolean random)
+                          (or @unacknowledged (claim (choose random shared))))]
+        (if (= :ok (:type (blocks/write! process host register (swap! counter inc))))
+          (do (reset! unacknowledged nil)
+              (swap! claimed disj (:key register)))
+          (reset! unacknowledged register))
+        (blocks/read! process host (choose random shared))))))
+
+(defn- reader
+  "Returns to one path for every read, so that a node that is cut off keeps being asked."
+  [shared host path]
+  (fn [process random]
+    (client/select-path host path)
+    (blocks/read! process host (choose random shared))))
+
+(defn open [{:keys [scratch paths] :as env}]
+  (let [labels ["a" "b"]
+        volumes (mapv #(scratch/create-volume! scratch (str "register-" %)
+                                               {:bytes (* chunks chunk-bytes)
+                                                :chunkBytes chunk-bytes})
+                      labels)
+        all (vec (mapcat registers labels volumes))
+        shared {:all all :hot (vec (take-nth 21 all)) :claimed (atom #{}) :counter (atom 0)}
+        iscsi (client/iscsi-host env "register" volumes)
+        writers (into [iscsi iscsi iscsi]
+                      (for [n (range 4)]
+                        (client/nvme-host env (str "register-nvme" n) volumes (even? n))))]
+    {:volumes volumes
+     :workers (into (mapv (fn [host] {:host host :millis 50 :step (writer shared host)}) writers)
+                    (for [path (range (min 5 (count paths)))
+                          :let [host (client/nvme-host env (str "reader" path) volumes false)]]
+                      {:host host :millis 50 :step (reader shared host path)}))
+     :final {:host iscsi :reads (for [register all] #(blocks/read! % iscsi register))}}))
