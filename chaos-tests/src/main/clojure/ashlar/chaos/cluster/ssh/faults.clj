@@ -17,7 +17,7 @@
 
 (def ^:private service-scripts
   ;; The stop after a kill keeps systemd from restarting the node.
-  {:kill ["systemctl kill --signal=KILL ashlar && systemctl stop ashlar" "systemctl start ashlar"]
+  {:kill ["systemctl kill --kill-who=main --signal=KILL ashlar && systemctl stop ashlar" "systemctl start ashlar"]
    :pause ["systemctl kill --signal=STOP ashlar" "systemctl kill --signal=CONT ashlar || ! systemctl is-active ashlar"]
    :restart ["systemctl stop ashlar" "systemctl start ashlar"]})
 

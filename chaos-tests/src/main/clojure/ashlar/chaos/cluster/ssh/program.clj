@@ -48,7 +48,7 @@
             "-oControlMaster=auto" "-oControlPersist=30" (str "-oControlPath=" sockets "/%C")
             ssh-options
             "-oConnectTimeout=15" "-oServerAliveInterval=5" "-oServerAliveCountMax=6"
-            options "--" host]))
+            (vec options) "--" host]))
 
 (defn run-as-root
   "Like `run`, for a script on a server. The exit status 255 is ssh's own."
