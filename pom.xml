@@ -19,6 +19,7 @@
   <modules>
     <module>common</module>
     <module>api</module>
+    <module>security</module>
     <module>metadata</module>
     <module>chunk-store</module>
     <module>replication</module>
@@ -42,6 +43,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <helidon.version>4.5.0</helidon.version>
     <jackson.version>3.2.4</jackson.version>
@@ -89,6 +91,7 @@
       <dependency><groupId>io.helidon</groupId><artifactId>helidon-bom</artifactId><version>${helidon.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-chunk-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-replication</artifactId><version>${project.version}</version></dependency>
@@ -103,6 +106,7 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>

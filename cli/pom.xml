@@ -7,6 +7,7 @@
 
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
     <!-- What 'ashlar dev' starts, as processes of their own. -->
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><scope>runtime</scope></dependency>

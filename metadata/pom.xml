@@ -7,6 +7,7 @@
 
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>

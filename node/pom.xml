@@ -7,6 +7,7 @@
 
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-metadata</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-chunk-store</artifactId></dependency>

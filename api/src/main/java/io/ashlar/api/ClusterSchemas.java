@@ -339,7 +339,8 @@ public final class ClusterSchemas {
             String address,
             int node,
             String action,
-            @Nullable String detail) {}
+            @Nullable String detail,
+            @Nullable String token) {}
 
     /** Why a request was not done. */
     public record Failure(String code, String message, String remedy) {}

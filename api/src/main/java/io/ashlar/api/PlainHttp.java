@@ -7,7 +7,7 @@ import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
-/** Clients for the nodes' interface as long as it has no TLS. */
+/** Clients for an open API; for a secure one, replace the builder's TLS context. */
 public final class PlainHttp {
     private PlainHttp() {}
 

@@ -3,6 +3,7 @@ package io.ashlar.cli;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.PlainHttp;
 import io.ashlar.common.Reason;
+import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -12,10 +13,14 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.type.TypeReference;
@@ -36,6 +41,10 @@ public final class ApiClient {
     private static final int PORT = 7480;
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The JDK counts the TLS handshake, which is slow in a new process, as part of connecting. */
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final int STATUS_UNAVAILABLE = 503;
 
@@ -48,39 +57,66 @@ public final class ApiClient {
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
     private final List<URI> nodes;
-    private final HttpClient client = PlainHttp.client(CONNECT_TIMEOUT).build();
+    private final HttpClient client;
+    private final String token;
+
+    /** A client of an open cluster. */
+    public ApiClient(String urls) {
+        this(urls, Optional.empty());
+    }
 
     /**
-     * @param urls of one or more nodes, separated by commas
+     * A client of these nodes.
+     *
+     * @param urls separated by commas; with credentials, an address without a scheme means HTTPS
      */
-    public ApiClient(String urls) {
+    public ApiClient(String urls, Optional<Credentials> credentials) {
         List<URI> parsed = new ArrayList<>();
         for (String text : urls.split(",", -1)) {
             if (!text.isBlank()) {
-                parsed.add(parse(text.strip()));
+                parsed.add(parse(text.strip(), credentials.isPresent() ? "https" : "http"));
             }
         }
         if (parsed.isEmpty()) {
             throw noAddress(urls);
         }
         nodes = List.copyOf(parsed);
+        token = credentials.map(Credentials::token).orElse("");
+        HttpClient.Builder builder = PlainHttp.client(CONNECT_TIMEOUT);
+        if (nodes.stream().anyMatch(node -> node.getScheme().equals("https"))) {
+            builder.connectTimeout(HANDSHAKE_TIMEOUT)
+                    .sslContext(
+                            credentials
+                                    .flatMap(Credentials::trust)
+                                    .map(ClusterTrust::context)
+                                    .orElseGet(ApiClient::publicCas));
+        }
+        client = builder.build();
+    }
+
+    private static SSLContext publicCas() {
+        try {
+            return SSLContext.getDefault();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK has TLS
+        }
     }
 
     /** Also HOST:PORT, or an address alone, which has the port that nodes usually have. */
-    private static URI parse(String text) {
+    private static URI parse(String text, String defaultScheme) {
         boolean hasScheme = text.contains("://");
         if (!hasScheme && !text.matches("[0-9.]+|localhost|\\[.*]|.*:[0-9]+/?")) {
             throw noAddress(text); // a word that was meant for something else
         }
         try {
-            URI uri = URI.create(hasScheme ? text : "http://" + text);
+            URI uri = URI.create(hasScheme ? text : defaultScheme + "://" + text);
             String path = String.valueOf(uri.getPath());
-            if ("http".equalsIgnoreCase(uri.getScheme())
-                    && uri.getHost() != null
-                    && uri.getQuery() == null) {
+            String scheme = String.valueOf(uri.getScheme()).toLowerCase(Locale.ROOT);
+            if (scheme.matches("https?") && uri.getHost() != null && uri.getQuery() == null) {
                 int port = hasScheme || uri.getPort() >= 0 ? uri.getPort() : PORT;
                 return URI.create(
-                        "http://"
+                        scheme
+                                + "://"
                                 + uri.getHost()
                                 + (port < 0 ? "" : ":" + port)
                                 + (path.endsWith("/")
@@ -114,6 +150,11 @@ public final class ApiClient {
         return convert(get(path), MAPPER.constructType(type));
     }
 
+    /** Sends a change, and converts its answer. */
+    public <T> T post(String path, Object body, Class<T> type) {
+        return convert(change("POST", path, body), MAPPER.constructType(type));
+    }
+
     private static <T> T convert(JsonNode json, tools.jackson.databind.JavaType type) {
         try {
             return MAPPER.treeToValue(json, type);
@@ -127,6 +168,7 @@ public final class ApiClient {
     /** The answer as it came. */
     public JsonNode get(String path) {
         HttpResponse<byte[]> refused = null;
+        String mismatch = null;
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
@@ -135,6 +177,8 @@ public final class ApiClient {
                     return body(response);
                 }
                 refused = response;
+            } catch (ConnectionFailure.Mismatch e) {
+                mismatch = Reason.of(e);
             } catch (IOException e) {
                 silent.add(node + " (" + Reason.of(e) + ")");
             }
@@ -142,7 +186,7 @@ public final class ApiClient {
         if (refused != null) {
             return body(refused); // says why
         }
-        throw unreachable(silent);
+        throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
 
     /** Sends a change; the answer is what was made, if anything. */
@@ -150,6 +194,7 @@ public final class ApiClient {
         String key = UUID.randomUUID().toString();
         HttpResponse<byte[]> refused = null;
         String unanswered = null;
+        String mismatch = null;
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
@@ -158,6 +203,8 @@ public final class ApiClient {
                     return body(response);
                 }
                 refused = response;
+            } catch (ConnectionFailure.Mismatch e) {
+                mismatch = Reason.of(e);
             } catch (ConnectException | HttpConnectTimeoutException e) {
                 silent.add(node + " (" + Reason.of(e) + ")"); // nothing was sent
             } catch (IOException e) {
@@ -172,7 +219,7 @@ public final class ApiClient {
         if (refused != null) {
             return body(refused); // says why
         }
-        throw unreachable(silent);
+        throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
 
     /** The response, whatever its status, of the first node that accepts the connection. */
@@ -182,6 +229,8 @@ public final class ApiClient {
         for (URI node : nodes) {
             try {
                 return send(node, method, path, body, key);
+            } catch (ConnectionFailure.Mismatch e) {
+                throw CliException.failed(Reason.of(e));
             } catch (ConnectException | HttpConnectTimeoutException e) {
                 silent.add(node + " (" + Reason.of(e) + ")");
             } catch (IOException e) {
@@ -233,8 +282,16 @@ public final class ApiClient {
     }
 
     private HttpResponse<byte[]> send(HttpRequest.Builder request) throws IOException {
+        URI uri = request.build().uri();
+        if (!token.isEmpty() && uri.getScheme().equals("https")) {
+            request.header("Authorization", "Bearer " + token);
+        }
         try {
             return client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        } catch (IOException e) {
+            URI node = URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
+            Optional<String> mismatch = ConnectionFailure.mismatch(node, e);
+            throw mismatch.isPresent() ? new ConnectionFailure.Mismatch(mismatch.get()) : e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What people read of the audit log. */
@@ -8,16 +9,24 @@ final class AuditText {
     private AuditText() {}
 
     static String entries(List<ClusterSchemas.Audit> entries) {
-        Table table = new Table("TIME", "USER", "FROM", "NODE", "CHANGE");
+        boolean hasTokens = entries.stream().anyMatch(entry -> entry.token() != null);
+        Table table =
+                hasTokens
+                        ? new Table("TIME", "TOKEN", "USER", "FROM", "NODE", "CHANGE")
+                        : new Table("TIME", "USER", "FROM", "NODE", "CHANGE");
         for (ClusterSchemas.Audit entry : entries) {
-            table.row(
-                    entry.time(),
-                    entry.user() == null ? "-" : entry.user(),
-                    entry.address(),
-                    entry.node(),
+            List<Object> cells = new ArrayList<>(List.of(entry.time()));
+            if (hasTokens) {
+                cells.add(entry.token() == null ? "-" : entry.token());
+            }
+            cells.add(entry.user() == null ? "-" : entry.user());
+            cells.add(entry.address());
+            cells.add(entry.node());
+            cells.add(
                     entry.detail() == null
                             ? entry.action()
                             : entry.action() + " " + entry.detail());
+            table.row(cells.toArray());
         }
         return table.render();
     }

@@ -2,6 +2,7 @@ package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.cli.setup.InitCommand;
+import io.ashlar.cli.setup.SecureCommand;
 import io.ashlar.common.ByteSize;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -12,8 +13,8 @@ import tools.jackson.databind.JsonNode;
 /** {@code ashlar cluster}. */
 @Command(
         name = "cluster",
-        description = "Set up a cluster; show and change its settings.",
-        subcommands = InitCommand.class)
+        description = "Set up or secure a cluster; show and change its settings.",
+        subcommands = {InitCommand.class, SecureCommand.class})
 final class ClusterCommand {
     @Command(name = "show", description = "Show the settings.")
     void show(@Mixin Connection connection) {

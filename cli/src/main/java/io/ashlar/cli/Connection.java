@@ -2,7 +2,13 @@ package io.ashlar.cli;
 
 import io.ashlar.cli.setup.NodeFile;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Stack;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,9 +31,33 @@ final class Connection {
             names = "--api",
             paramLabel = "URL",
             description =
-                    "Nodes to connect to, separated by commas. Default: $ASHLAR_API, else the"
-                            + " development cluster, then this machine's node.")
+                    "Nodes to connect to, separated by commas. Default: $ASHLAR_API, else those"
+                            + " of 'ashlar login', the development cluster or this machine's node.")
     private String api = "";
+
+    @Option(
+            names = "--local",
+            paramLabel = "CONFIG",
+            arity = "0..1",
+            fallbackValue = NodeFile.DEFAULT_PATH,
+            preprocessor = OnlyAttached.class,
+            description = "Use this machine's node and its admin token, which needs root.")
+    private @Nullable Path local;
+
+    /** Takes a value only as {@code --local=CONFIG}, so that a following name is not mistaken. */
+    static final class OnlyAttached implements IParameterPreprocessor {
+        @Override
+        public boolean preprocess(
+                Stack<String> arguments,
+                CommandSpec command,
+                ArgSpec option,
+                Map<String, Object> info) {
+            if (" ".equals(info.get("separator"))) {
+                arguments.push(NodeFile.DEFAULT_PATH);
+            }
+            return false;
+        }
+    }
 
     @Option(
             names = {"-o", "--output"},
@@ -36,15 +66,13 @@ final class Connection {
     private Output output = Output.table;
 
     ApiClient client() {
-        String fromEnvironment = System.getenv("ASHLAR_API");
-        String urls =
-                !api.isEmpty()
-                        ? api
-                        : fromEnvironment != null && !fromEnvironment.isBlank()
-                                ? fromEnvironment
-                                : ApiClient.DEFAULT_URLS
-                                        + NodeFile.localApi().map(local -> "," + local).orElse("");
-        return new ApiClient(urls);
+        if (local == null) {
+            return Target.client(api);
+        }
+        if (!api.isEmpty()) {
+            throw usage("--local and --api exclude each other; leave one out");
+        }
+        return Target.local(local);
     }
 
     boolean isForPeople() {

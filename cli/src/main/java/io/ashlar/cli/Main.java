@@ -2,6 +2,7 @@ package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.cli.dev.DevCommand;
+import io.ashlar.security.CredentialException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,9 @@ public final class Main implements Runnable {
                             Map.entry("host", HostCommand.class),
                             Map.entry("host-group", HostGroupCommand.class),
                             Map.entry("key", KeyCommand.class),
+                            Map.entry("token", TokenCommand.class),
+                            Map.entry("login", LoginCommand.class),
+                            Map.entry("logout", LoginCommand.Logout.class),
                             Map.entry("pool", PoolCommand.class),
                             Map.entry("device", DeviceCommand.class),
                             Map.entry("scrub", ScrubCommand.class),
@@ -98,6 +102,10 @@ public final class Main implements Runnable {
         if (exception instanceof CliException expected) {
             err.println("ashlar: " + expected.getMessage());
             return expected.exitCode();
+        }
+        if (exception instanceof CredentialException unusable) {
+            err.println("ashlar: " + unusable.getMessage());
+            return CliException.EXIT_FAILED;
         }
         if (exception instanceof ParameterException wrong) {
             return onWrongUsage(wrong, new String[0]);
@@ -161,8 +169,8 @@ public final class Main implements Runnable {
             name = "audit",
             description = {
                 "Show who changed what, and when: the newest entries of the audit log.",
-                "There are no user accounts: USER is the name that the 'ashlar' command reported"
-                        + " for whoever ran it."
+                "TOKEN, in a secure cluster, is the token that authenticated the change. USER is"
+                        + " only what the 'ashlar' command reported for whoever ran it."
             })
     void audit(
             @Mixin Connection connection,

@@ -1,7 +1,9 @@
 package io.ashlar.cli;
 
+import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.cli.setup.EnrollCommand;
 import io.ashlar.cli.setup.JoinCommand;
 import io.ashlar.cli.setup.RunCommand;
 import java.util.List;
@@ -16,8 +18,27 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "node",
         description = "Set up, run, list, drain, replace and remove nodes.",
-        subcommands = {JoinCommand.class, RunCommand.class})
+        subcommands = {JoinCommand.class, EnrollCommand.class, RunCommand.class})
 final class NodeCommand {
+    @Command(
+            name = "token",
+            description = {
+                "Print a token with which one node can join or enroll.",
+                "Only the node that issues it accepts it, until it expires or that node restarts."
+                        + " Whoever uses it gains full control of the cluster."
+            })
+    void token(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--expires",
+                            paramLabel = "TIME",
+                            description = "Its lifetime, up to 7d; default: 1h.")
+                    @Nullable String expires) {
+        var wanted = new AccessSchemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
+        JsonNode json = connection.client().change("POST", "/v1/join-tokens", wanted);
+        connection.print(json, () -> json.path("secret").asString() + "\n");
+    }
+
     @Command(name = "list", description = "List the nodes.")
     void list(@Mixin Connection connection) {
         JsonNode json = connection.client().get("/v1/nodes");

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Reads a secret from where other users of the machine do not see it. */
-final class SecretFile {
+public final class SecretFile {
     /** Room for what an editor may add: a mark, blanks, ends of lines, a byte for each letter. */
     private static final int FILE_BYTES_MAX = 4096;
 
@@ -22,6 +22,23 @@ final class SecretFile {
      * @throws CliException if it cannot be read or is no secret; its contents are not told
      */
     static String read(String name) {
+        String secret = text(name);
+        if (!secret.matches("[!-~]*")
+                || secret.length() < ChapSecrets.BYTES_MIN
+                || secret.length() > ChapSecrets.BYTES_MAX) {
+            throw CliException.failed(
+                    name
+                            + " holds no secret: one line of "
+                            + ChapSecrets.BYTES_MIN
+                            + " to "
+                            + ChapSecrets.BYTES_MAX
+                            + " printable ASCII characters without spaces");
+        }
+        return secret;
+    }
+
+    /** The stripped text of a file, or of standard input for {@code -}. */
+    public static String text(String name) {
         byte[] bytes;
         try {
             if (name.equals("-")) {
@@ -39,18 +56,6 @@ final class SecretFile {
                             + Reason.of(e)
                             + "; name a file, or '-'");
         }
-        String secret = SavedText.decode(bytes).strip();
-        if (!secret.matches("[!-~]*")
-                || secret.length() < ChapSecrets.BYTES_MIN
-                || secret.length() > ChapSecrets.BYTES_MAX) {
-            throw CliException.failed(
-                    name
-                            + " holds no secret: one line of "
-                            + ChapSecrets.BYTES_MIN
-                            + " to "
-                            + ChapSecrets.BYTES_MAX
-                            + " printable ASCII characters without spaces");
-        }
-        return secret;
+        return SavedText.decode(bytes).strip();
     }
 }

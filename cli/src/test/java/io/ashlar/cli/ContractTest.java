@@ -160,9 +160,10 @@ class ContractTest {
 
     static Stream<String> examples() {
         return Examples.all().stream()
-                // These act on this machine; SetupTest and PackageIT run the last three.
+                // These act on this machine; SetupTest, PackageIT and SecureClusterIT run them.
                 .filter(line ->
-                        !line.matches("ashlar (dev|key create|cluster init|node (join|run)).*"));
+                        !line.matches(
+                                "ashlar (dev|key create|log(in|out)|cluster (init|secure)|node (join|enroll|run)).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class ModuleBoundariesTest {
     private static final String COMMON = "io.ashlar.common..";
     private static final String API = "io.ashlar.api..";
+    private static final String SECURITY = "io.ashlar.security..";
     private static final String METADATA = "io.ashlar.metadata..";
     private static final String CHUNK_STORE = "io.ashlar.chunkstore..";
     private static final String REPLICATION = "io.ashlar.replication..";
@@ -56,15 +57,16 @@ class ModuleBoundariesTest {
     void eachModuleSeesOnlyWhatLiesBelowIt() {
         mayUse(COMMON).check(ours);
         mayUse(API).check(ours);
-        mayUse(METADATA, COMMON).check(ours);
+        mayUse(SECURITY, COMMON).check(ours);
+        mayUse(METADATA, COMMON, SECURITY).check(ours);
         mayUse(CHUNK_STORE, COMMON).check(ours);
-        mayUse(REPLICATION, COMMON, CHUNK_STORE, METADATA).check(ours);
+        mayUse(REPLICATION, COMMON, SECURITY, CHUNK_STORE, METADATA).check(ours);
         mayUse(VOLUME, COMMON, METADATA, REPLICATION).check(ours);
         mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
         mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
-        mayUse(NODE, COMMON, API, METADATA, CHUNK_STORE, REPLICATION, VOLUME, ISCSI, NVME)
+        mayUse(NODE, COMMON, SECURITY, API, METADATA, CHUNK_STORE, REPLICATION, VOLUME, ISCSI, NVME)
                 .check(ours);
-        mayUse(CLI, COMMON, API).check(ours);
+        mayUse(CLI, COMMON, SECURITY, API).check(ours);
     }
 
     /** Protects against modules that need each other. */
@@ -123,7 +125,8 @@ class ModuleBoundariesTest {
     /** Protects determinism: time and randomness are given, not taken. */
     @Test
     void timeAndRandomnessAreGiven() {
-        var cores = not(resideInAnyPackage(COMMON, API, NODE, CLI, "io.ashlar.benchmarks.."));
+        var cores =
+                not(resideInAnyPackage(COMMON, API, SECURITY, NODE, CLI, "io.ashlar.benchmarks.."));
         noClasses().that(cores).should().callMethod(System.class, "nanoTime").check(ours);
         noClasses().that(cores).should().callMethod(System.class, "currentTimeMillis").check(ours);
         noClasses().that(cores).should().callMethod(java.time.Instant.class, "now").check(ours);

@@ -53,7 +53,7 @@ class SetupTest {
     }
 
     private Result init() throws IOException {
-        return setUp(1, "cluster", "init", "--voters", VOTERS);
+        return setUp(1, "cluster", "init", "--insecure", "--voters", VOTERS);
     }
 
     private Result join(int number) throws IOException {
@@ -80,6 +80,43 @@ class SetupTest {
         Result notAVoter = join(4);
         assertThat(notAVoter.exitCode()).isEqualTo(CliException.EXIT_UNREACHABLE);
         assertThat(notAVoter.errors()).contains("start it first");
+    }
+
+    @Test
+    void aNewClusterIsSecureAndCannotBeJoinedWithACopy() throws IOException {
+        assertThat(setUp(1, "cluster", "init", "--voters", VOTERS).output())
+                .contains("--token TOKEN");
+        assertThat(machine(1).resolve("etc/node.yaml"))
+                .content()
+                .contains("security: {directory: tls}");
+        Path key = machine(1).resolve("etc/tls/ca.key");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
+                .isEqualTo("rw-------");
+        assertThat(join(2).errors()).contains("that cluster is secure");
+        assertThat(setUp(2, "node", "join", "--token", "ashlar-join-1.cut").errors())
+                .contains("not a complete join token");
+        assertThat(secure(machine(1).resolve("etc/node.yaml")).errors()).contains("--new-ca");
+    }
+
+    private static Result secure(Path configuration) {
+        return run(List.of("cluster", "secure", "--config", configuration.toString()));
+    }
+
+    @Test
+    void securingKeepsTheConfigurationAndItsComments() throws IOException {
+        Path file = root.resolve("node.yaml");
+        String text =
+                "# ours\r\ncluster: 6ba7b810-9dad-41d1-80b4-00c04fd430c8\r\nmetadataDirectory: . # here";
+        for (String saved : List.of("\uFEFF" + text, text + "\r\nsecurity: none\r\n")) {
+            Files.writeString(file, saved);
+            assertThat(secure(file).exitCode()).isZero();
+            assertThat(Files.readAllLines(file))
+                    .isEqualTo((text + "\nsecurity: {directory: tls}").lines().toList());
+        }
+        String flow = "{cluster: 6ba7b810-9dad-41d1-80b4-00c04fd430c8, metadataDirectory: .}";
+        Files.writeString(file, flow);
+        assertThat(secure(file).errors()).contains("cannot be edited automatically");
+        assertThat(file).hasContent(flow);
     }
 
     @Test

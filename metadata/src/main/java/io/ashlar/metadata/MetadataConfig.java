@@ -2,9 +2,11 @@ package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.security.NodeCredentials;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -24,6 +26,7 @@ import java.util.function.Consumer;
  * @param timing see there; {@link Timing#DEFAULT} in production
  * @param halted told once, with the reason, when the engine has stopped for good. It must end the
  *     process: what lives on would serve an ever older view
+ * @param credentials for mutual TLS; empty if the cluster is open
  */
 public record MetadataConfig(
         NodeId node,
@@ -34,9 +37,34 @@ public record MetadataConfig(
         boolean bootstrap,
         UUID bootId,
         Timing timing,
-        Consumer<String> halted) {
+        Consumer<String> halted,
+        Optional<NodeCredentials> credentials) {
     public MetadataConfig {
         voters = List.copyOf(voters);
+    }
+
+    /** Of an open cluster. */
+    public MetadataConfig(
+            NodeId node,
+            UUID clusterId,
+            Path directory,
+            String raftAddress,
+            List<Voter> voters,
+            boolean bootstrap,
+            UUID bootId,
+            Timing timing,
+            Consumer<String> halted) {
+        this(
+                node,
+                clusterId,
+                directory,
+                raftAddress,
+                voters,
+                bootstrap,
+                bootId,
+                timing,
+                halted,
+                Optional.empty());
     }
 
     /**

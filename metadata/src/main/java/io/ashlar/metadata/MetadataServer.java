@@ -16,9 +16,11 @@ import io.ashlar.metadata.submission.ReadBarriers;
 import io.ashlar.metadata.submission.Submissions;
 import io.ashlar.metadata.submission.Watchers;
 import io.ashlar.metadata.wire.EntryCodec;
+import io.ashlar.security.NodeIdentity;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,7 +86,8 @@ public final class MetadataServer implements AutoCloseable {
                                 timing.electionMax(),
                                 timing.snapshotEntries(),
                                 timing.keepEntries()),
-                        config.halted());
+                        config.halted(),
+                        config.credentials().map(credentials -> credentials.tls(this::refusal)));
         boolean started = false;
         try {
             engine = RatisEngine.start(engineConfig, new Machine());
@@ -105,6 +108,19 @@ public final class MetadataServer implements AutoCloseable {
                 new ReadBarriers(engine::readBarrier, () -> watchers.state().index(), this::later);
         listening = submissions;
         tellAddresses();
+    }
+
+    /** Called by the engine's threads, also before the constructor has returned. */
+    private Optional<String> refusal(NodeIdentity peer) {
+        return NodeAdmission.raftRefusal(watchers.state(), this::leaderInTouch, peer);
+    }
+
+    private Optional<NodeId> leaderInTouch() {
+        return listening == null
+                ? Optional.empty()
+                : Optional.of(status())
+                        .filter(EngineStatus::isInTouch)
+                        .flatMap(EngineStatus::leader);
     }
 
     /**

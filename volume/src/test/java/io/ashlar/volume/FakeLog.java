@@ -7,6 +7,7 @@ import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
@@ -59,7 +60,8 @@ final class FakeLog {
                         ClusterSettings.VERSION_1,
                         JobBoard.EMPTY,
                         Administration.EMPTY,
-                        ImportBook.EMPTY));
+                        ImportBook.EMPTY,
+                        Access.EMPTY));
     }
 
     ControlState newest() {
@@ -140,7 +142,8 @@ final class FakeLog {
                         state.settings(),
                         state.jobs(),
                         state.administration(),
-                        state.imports()));
+                        state.imports(),
+                        state.access()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.security.ClusterTrust;
+import io.ashlar.security.Pem;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,9 +12,11 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -20,7 +24,6 @@ import tools.jackson.databind.json.JsonMapper;
 /** Three nodes, as {@code bin/ashlar dev} starts them, at addresses that are rarely in use. */
 final class AshlarCluster {
     private static final int NODES = 3;
-    private static final String NETWORK = "127.99.0.";
     private static final int PORT_OFFSET = 12000;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
     private static final int API_PORT = 7480 + PORT_OFFSET;
@@ -35,30 +38,73 @@ final class AshlarCluster {
     private final Workplace place;
     private final String program;
     private final Path directory;
-    private final HttpClient http = HttpClient.newHttpClient();
+    private final String network;
+    private final Optional<Login> login;
+    private final HttpClient http;
     private final String target;
 
     /** Returns when it is healthy; it has a volume {@code demo} of that size. */
     AshlarCluster(Workplace place, int volumeMebibytes) {
+        this(place, volumeMebibytes, 0, "");
+    }
+
+    /**
+     * The same, beside others.
+     *
+     * @param slot a number of its own, from 0 to 255
+     * @param security the value of that key in the nodes' configuration; empty for an open cluster
+     */
+    AshlarCluster(Workplace place, int volumeMebibytes, int slot, String security) {
+        this.network = "127.99." + slot + ".";
         this.place = place;
         this.program = place.home().resolve("bin/ashlar").toString();
-        this.directory = place.directory().resolve("ashlar");
+        this.directory = place.directory().resolve("ashlar" + slot);
         place.atEnd(this::stop);
-        place.run(
-                START_LIMIT,
-                List.of(
-                        program,
-                        "dev",
-                        "--detach",
-                        "--dir",
-                        directory.toString(),
-                        "--address",
-                        NETWORK + 1,
-                        "--port-offset",
-                        Integer.toString(PORT_OFFSET),
-                        "--volume-size",
-                        volumeMebibytes + "MiB"));
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                program,
+                                "dev",
+                                "--detach",
+                                "--dir",
+                                directory.toString(),
+                                "--address",
+                                network + 1,
+                                "--port-offset",
+                                Integer.toString(PORT_OFFSET),
+                                "--volume-size",
+                                volumeMebibytes + "MiB"));
+        if (!security.isEmpty()) {
+            configure(security);
+            command.add("--secure");
+        }
+        place.run(START_LIMIT, command);
+        this.login =
+                security.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(Login.read(directory.resolve("login.json")));
+        HttpClient.Builder client = HttpClient.newBuilder();
+        login.ifPresent(
+                saved -> client.sslContext(ClusterTrust.of(Pem.certificate(saved.ca)).context()));
+        this.http = client.build();
         this.target = request("GET", "/v1/status", Map.of()).path("target").asString();
+    }
+
+    /** The fields of the development cluster's login file that a client needs. */
+    private record Login(String ca, String token) {
+        static Login read(Path file) {
+            JsonNode json = JsonMapper.shared().readTree(file);
+            return new Login(json.path("ca").asString(), json.path("token").asString());
+        }
+    }
+
+    private void configure(String security) {
+        try {
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve("security.yaml"), "security: " + security + "\n");
+        } catch (IOException e) {
+            throw new BenchmarkException(directory + " cannot be written: " + e.getMessage());
+        }
     }
 
     private void stop() {
@@ -89,7 +135,7 @@ final class AshlarCluster {
             public Lun lun() {
                 JsonNode volume = request("GET", "/v1/volumes/" + name, Map.of());
                 return new Lun(
-                        NETWORK + volume.path("owner").asInt(),
+                        network + volume.path("owner").asInt(),
                         ISCSI_PORT,
                         target,
                         volume.path("anyHostLun").asInt());
@@ -145,9 +191,16 @@ final class AshlarCluster {
     }
 
     private String send(int node, String method, String path, Map<String, Object> body) {
-        URI uri = URI.create("http://" + NETWORK + node + ":" + API_PORT + path);
+        URI uri =
+                URI.create(
+                        (login.isPresent() ? "https://" : "http://")
+                                + network
+                                + node
+                                + ":"
+                                + API_PORT
+                                + path);
         JsonMapper json = JsonMapper.shared();
-        HttpRequest request =
+        HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri)
                         .timeout(REQUEST_LIMIT)
                         .header("Content-Type", "application/json")
@@ -155,10 +208,10 @@ final class AshlarCluster {
                                 method,
                                 method.equals("GET")
                                         ? BodyPublishers.noBody()
-                                        : BodyPublishers.ofString(json.writeValueAsString(body)))
-                        .build();
+                                        : BodyPublishers.ofString(json.writeValueAsString(body)));
+        login.ifPresent(saved -> request.header("Authorization", "Bearer " + saved.token));
         try {
-            HttpResponse<String> response = http.send(request, BodyHandlers.ofString());
+            HttpResponse<String> response = http.send(request.build(), BodyHandlers.ofString());
             if (response.statusCode() >= 400) {
                 throw new BenchmarkException(method + " " + uri + ": " + response.body());
             }

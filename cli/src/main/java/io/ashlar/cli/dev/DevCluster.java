@@ -34,11 +34,13 @@ final class DevCluster {
 
     private final Path directory;
     private final DevSettings settings;
+    private final DevSecurity security;
     private final List<DevNode> nodes = new ArrayList<>();
 
     private DevCluster(Path directory, DevSettings settings) {
         this.directory = directory;
         this.settings = settings;
+        this.security = new DevSecurity(directory, settings);
         for (int number = 1; number <= settings.total(); number++) {
             nodes.add(new DevNode(settings, directory, number));
         }
@@ -127,7 +129,16 @@ final class DevCluster {
     }
 
     ApiClient client() {
-        return new ApiClient(settings.apiUrls());
+        return security.client(settings.apiUrls());
+    }
+
+    /** Makes the cluster secure from now on. */
+    void secure() throws IOException {
+        if (!security.isSecure() && nodes.stream().anyMatch(node -> node.process().isPresent())) {
+            throw CliException.failed(
+                    "the cluster in " + directory + " is open and running; stop it first");
+        }
+        security.enable();
     }
 
     void start(String heap, List<String> jvmOptions) throws IOException {
@@ -163,6 +174,7 @@ final class DevCluster {
                             + "; end it ('ashlar dev stop' with its --dir), or give this one other"
                             + " ports: 'ashlar dev --port-offset 100' with a --dir of its own");
         }
+        security.join(node.number());
         node.prepare(!isFounded());
         node.start(heap, jvmOptions);
     }
@@ -233,7 +245,7 @@ final class DevCluster {
     private NodeSchemas.@Nullable Local whoAnswersFor(DevNode node) {
         String address = settings.at(node.number(), DevSettings.API_PORT);
         try {
-            return new ApiClient(address).get("/v1/local", NodeSchemas.Local.class);
+            return security.client(address).get("/v1/local", NodeSchemas.Local.class);
         } catch (CliException e) {
             return null;
         }
@@ -396,8 +408,16 @@ final class DevCluster {
         if (hasVolume) {
             out.printf("  volume   %s, LUN %s, any host may attach it%n", VOLUME, LUN);
         }
-        out.printf("  api      %s%n%n", settings.apiUrls());
-        if (!settings.apiUrls().equals(ApiClient.DEFAULT_URLS)) {
+        boolean isSecure = security.isSecure();
+        out.printf(
+                "  api      %s%n%n",
+                settings.apiUrls().replace("http:", isSecure ? "https:" : "http:"));
+        if (isSecure) {
+            out.printf("For other commands of 'ashlar':%n");
+            out.printf(
+                    "  export ASHLAR_LOGIN='%s'%n%n",
+                    security.loginFile().toString().replace("'", "'\\''"));
+        } else if (!settings.apiUrls().equals(ApiClient.DEFAULT_URLS)) {
             out.printf("For other commands of 'ashlar':%n");
             out.printf("  export ASHLAR_API=%s%n%n", settings.apiUrls());
         }

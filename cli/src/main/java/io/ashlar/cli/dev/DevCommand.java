@@ -61,6 +61,11 @@ public final class DevCommand implements Runnable {
     private boolean noStart;
 
     @Option(
+            names = "--secure",
+            description = "Use TLS and tokens, as a real cluster does; also at later starts.")
+    private boolean secure;
+
+    @Option(
             names = "--nodes",
             paramLabel = "N",
             description = "1, 3 or 5; default: ${DEFAULT-VALUE}.")
@@ -135,6 +140,9 @@ public final class DevCommand implements Runnable {
         DevCluster cluster;
         try {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
+            if (secure) {
+                cluster.secure();
+            }
             if (noStart) {
                 say("the cluster in " + directory + " is created");
                 return;

@@ -102,7 +102,8 @@ final class DevNode {
             Files.createDirectories(data);
         }
         Files.createDirectories(directory.resolve("tmp"));
-        Files.writeString(directory.resolve("node.yaml"), configuration(bootstrap));
+        String security = new DevSecurity(directory.resolveSibling(""), settings).section();
+        Files.writeString(directory.resolve("node.yaml"), configuration(bootstrap) + security);
     }
 
     /** Its data directories, one for each device: those that it was given last. */

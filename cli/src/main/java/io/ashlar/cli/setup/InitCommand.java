@@ -3,12 +3,14 @@ package io.ashlar.cli.setup;
 import io.ashlar.cli.CliException;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
+import io.ashlar.security.CertificateAuthority;
 import java.io.PrintWriter;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,8 +27,8 @@ import picocli.CommandLine.Spec;
         name = "init",
         description = {
             "Set this machine up as the first node of a new cluster.",
-            "Checks disks, ports and limits, then writes the configuration and a cluster key. The"
-                    + " other machines follow with 'ashlar node join'."
+            "Checks disks, ports and limits, then writes the configuration, a cluster key and"
+                    + " the cluster's CA. The other machines follow with 'ashlar node join'."
         })
 public final class InitCommand implements Runnable {
     private static final Set<Integer> VOTER_COUNTS = Set.of(1, 3, 5, 7);
@@ -48,6 +50,11 @@ public final class InitCommand implements Runnable {
                             + " ids 1, 2, 3 and so on. One alone makes a cluster without redundancy.")
     private List<InetAddress> voters = new ArrayList<>();
 
+    @Option(
+            names = "--insecure",
+            description = "Make an open cluster, without TLS and without authentication.")
+    private boolean isOpen;
+
     @Override
     public void run() {
         if (!VOTER_COUNTS.contains(voters.size()) || Set.copyOf(voters).size() != voters.size()) {
@@ -66,15 +73,30 @@ public final class InitCommand implements Runnable {
         int node = voters.indexOf(options.address) + 1;
         NodeSetup setup = new NodeSetup(options, spec.commandLine());
         var membership = new NodeSetup.Membership(UUID.randomUUID().toString(), node, raft);
-        if (setup.run(membership, InitCommand::makeKeys)) {
-            PrintWriter out = spec.commandLine().getOut();
-            out.printf(
-                    "Copy %s to each other machine, and run there:%n"
-                            + "  ashlar node join --from COPY --address IP --data DIRECTORY%n"
-                            + "Back up cluster.keys: encrypted volumes are lost without it.%n",
-                    setup.directory());
-            out.flush();
+        NodeSetup.Keys keys =
+                file -> {
+                    makeKeys(file);
+                    return isOpen
+                            ? Optional.empty()
+                            : Optional.of(
+                                    TlsFiles.withNewCa(
+                                            membership.cluster(),
+                                            CertificateAuthority.newKeyPair()));
+                };
+        if (!setup.run(membership, !isOpen, keys)) {
+            return;
         }
+        PrintWriter out = spec.commandLine().getOut();
+        if (isOpen) {
+            out.printf("Copy %s to each other machine, and run there:%n", setup.directory());
+        } else {
+            out.println("Then, for each other machine, run 'ashlar node token' here, and there:");
+        }
+        out.printf(
+                "  ashlar node join %s --address IP --data DIRECTORY%n",
+                isOpen ? "--from COPY" : "--token TOKEN");
+        out.println("Back up cluster.keys: encrypted volumes are lost without it.");
+        out.flush();
     }
 
     /** A key file that is there already is kept: its keys may be the only ones of something. */

@@ -1,26 +1,28 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.api.AccessSchemas.JoinOutline;
+import io.ashlar.api.AccessSchemas.RaftMember;
 import io.ashlar.api.ClusterSchemas;
-import io.ashlar.api.NodeSchemas;
 import io.ashlar.cli.ApiClient;
 import io.ashlar.cli.CliException;
+import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.security.CertificateAuthority;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ashlar node join}. */
@@ -28,9 +30,8 @@ import picocli.CommandLine.Spec;
         name = "join",
         description = {
             "Set this machine up as a node of a cluster.",
-            "Checks disks, ports and limits, then writes the configuration and the cluster's keys."
-                    + " The cluster must be running, unless 'cluster init' named this machine as a"
-                    + " voter."
+            "Checks disks, ports and limits, then writes the configuration, the node's credentials"
+                    + " and the cluster's keys. The node that issued the token must be running."
         })
 public final class JoinCommand implements Runnable {
     @Spec
@@ -40,11 +41,17 @@ public final class JoinCommand implements Runnable {
     @Mixin private SetupOptions options = new SetupOptions();
 
     @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "From 'ashlar node token'; '-' reads standard input.")
+    private @Nullable String token;
+
+    @Option(
             names = "--from",
             paramLabel = "DIRECTORY",
-            required = true,
-            description = "A copy of another node's /etc/ashlar. Delete it afterwards.")
-    private Path from = Path.of("");
+            description =
+                    "For an open cluster: a copy of another node's /etc/ashlar. Delete it afterwards.")
+    private @Nullable Path from;
 
     @Option(
             names = "--node",
@@ -54,21 +61,63 @@ public final class JoinCommand implements Runnable {
 
     @Override
     public void run() {
-        NodeSetup setup = new NodeSetup(options, spec.commandLine());
-        NodeFile other =
-                NodeFile.read(Files.isDirectory(from) ? from.resolve(NodeFile.NAME) : from);
-        Optional<byte[]> keys = other.keyFileName().map(this::readKeys);
+        IdChoice choice =
+                new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), wantedId);
+        if (token != null && from == null) {
+            joinSecure(new NodeSetup(options, spec.commandLine()), choice, new Enrollment(token));
+        } else if (from != null && token == null) {
+            joinOpen(new NodeSetup(options, spec.commandLine()), choice, from);
+        } else {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "give --token, from 'ashlar node token'; or --from, for an open cluster");
+        }
+    }
+
+    /** The token is used up only after this machine has passed the checks. */
+    private void joinSecure(NodeSetup setup, IdChoice choice, Enrollment enrollment) {
+        NodeSetup.Membership membership = choice.membership(enrollment.outline());
+        // An id that was chosen on purpose may have the key of an attempt that failed.
+        boolean mayReplace = wantedId != null || membership.voters().containsKey(membership.node());
         setup.run(
-                membership(other),
+                membership,
+                true,
                 file -> {
-                    if (keys.isPresent()) {
-                        writeKeys(file, keys.get());
+                    Enrollment.Result result =
+                            enrollment.redeem(
+                                    membership.node(),
+                                    options.address.getHostAddress(),
+                                    CertificateAuthority.newKeyPair(),
+                                    mayReplace);
+                    if (result.clusterKeys().isPresent()) {
+                        writeKeys(
+                                file, result.clusterKeys().get().getBytes(StandardCharsets.UTF_8));
                     }
+                    return Optional.of(result.files());
                 });
     }
 
-    private byte[] readKeys(String name) {
-        Path file = Files.isDirectory(from) ? from.resolve(name) : from.resolveSibling(name);
+    private void joinOpen(NodeSetup setup, IdChoice choice, Path copy) {
+        Path file = Files.isDirectory(copy) ? copy.resolve(NodeFile.NAME) : copy;
+        NodeFile other = NodeFile.read(file);
+        if (other.tlsDirectory().isPresent()) {
+            throw CliException.failed(
+                    "that cluster is secure; delete the copy, which has its keys, and join with --token and a token from 'ashlar node token'");
+        }
+        Optional<byte[]> keys =
+                other.keyFileName().map(name -> readKeys(file.resolveSibling(name)));
+        setup.run(
+                choice.membership(outline(other, choice)),
+                false,
+                keyFile -> {
+                    if (keys.isPresent()) {
+                        writeKeys(keyFile, keys.get());
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    private static byte[] readKeys(Path file) {
         try {
             return Files.readAllBytes(file);
         } catch (IOException e) {
@@ -82,49 +131,29 @@ public final class JoinCommand implements Runnable {
         if (Files.exists(file) && !Arrays.equals(Files.readAllBytes(file), keys)) {
             throw CliException.failed(file + " holds other keys; move it to a safe place first");
         }
-        NodeSetup.writeDurably(file, keys, "rw-------");
+        DurableFile.write(file, keys, DurableFile.PRIVATE);
     }
 
-    private NodeSetup.Membership membership(NodeFile other) {
-        String raft = options.at(options.address, SetupOptions.RAFT_PORT);
-        Optional<Integer> voter =
+    /** A first voter needs no running node. */
+    private JoinOutline outline(NodeFile other, IdChoice choice) {
+        List<RaftMember> voters =
                 other.voters().entrySet().stream()
-                        .filter(entry -> entry.getValue().equals(raft))
-                        .map(Map.Entry::getKey)
-                        .filter(id -> wantedId == null || wantedId.equals(id))
-                        .findFirst();
-        Optional<ClusterSchemas.Status> status = status(other, voter.isEmpty());
-        List<NodeSchemas.Node> known = status.map(ClusterSchemas.Status::nodes).orElse(List.of());
-        // The first pool is created when all first voters have registered.
-        boolean isFounded = status.filter(cluster -> !cluster.pools().isEmpty()).isPresent();
-        for (NodeSchemas.Node node : known) {
-            if (node.addresses().raft().equals(raft)
-                    || Integer.valueOf(node.id()).equals(wantedId)) {
-                throw CliException.failed(
-                        ("node %s (%s) is in the cluster already; if its machine was reinstalled,"
-                                        + " remove that node, then join with a new id")
-                                .formatted(node.id(), node.addresses().raft()));
-            }
-        }
-        if (voter.isPresent() && !isFounded) {
-            return new NodeSetup.Membership(other.cluster(), voter.get(), other.voters());
-        }
-        int highest = known.stream().mapToInt(NodeSchemas.Node::id).max().orElse(0);
-        int id = wantedId != null ? wantedId : Math.max(highest, other.voters().lastKey()) + 1;
-        if (other.voters().containsKey(id)) {
-            throw CliException.failed("id " + id + " is that of a first voter; choose another");
-        }
-        return new NodeSetup.Membership(other.cluster(), id, presentVoters(known, other));
-    }
-
-    /** Those of the other node's file may have left the cluster since. */
-    private static SortedMap<Integer, String> presentVoters(
-            List<NodeSchemas.Node> known, NodeFile other) {
-        SortedMap<Integer, String> voters = new TreeMap<>();
-        known.stream()
-                .filter(NodeSchemas.Node::voter)
-                .forEach(node -> voters.put(node.id(), node.addresses().raft()));
-        return voters.size() % 2 == 1 ? voters : other.voters();
+                        .map(voter -> new RaftMember(voter.getKey(), voter.getValue(), true))
+                        .toList();
+        Optional<ClusterSchemas.Status> status = status(other, choice.firstVoter(voters).isEmpty());
+        List<RaftMember> nodes =
+                status.stream()
+                        .flatMap(cluster -> cluster.nodes().stream())
+                        .map(node ->
+                                new RaftMember(node.id(), node.addresses().raft(), node.voter()))
+                        .toList();
+        return new JoinOutline(
+                other.clusterId(),
+                // The first pool is created when all first voters have registered.
+                status.filter(cluster -> !cluster.pools().isEmpty()).isPresent(),
+                voters,
+                nodes,
+                nodes.stream().mapToInt(RaftMember::node).max().orElse(0));
     }
 
     /** Empty if no node answers, and that is acceptable. */

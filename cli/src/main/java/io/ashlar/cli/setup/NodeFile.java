@@ -1,8 +1,13 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.CliException;
+import io.ashlar.cli.Credentials;
 import io.ashlar.common.Reason;
 import io.ashlar.common.SavedText;
+import io.ashlar.security.ClusterTrust;
+import io.ashlar.security.CredentialFile;
+import io.ashlar.security.Secrets;
+import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -11,31 +16,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The parts of a node's configuration that commands need. The node itself checks all of it. */
 public final class NodeFile {
     static final String NAME = "node.yaml";
-    static final String DEFAULT_PATH = "/etc/ashlar/" + NAME;
+    public static final String DEFAULT_PATH = "/etc/ashlar/" + NAME;
 
     private static final long BYTES_MAX = 1 << 20;
 
     private final Path file;
+    private final String text;
     private final JsonNode root;
 
-    private NodeFile(Path file, JsonNode root) {
+    private NodeFile(Path file, String text) {
         this.file = file.toAbsolutePath();
-        this.root = root;
+        this.text = text;
+        this.root = YAMLMapper.builder().build().readTree(text);
     }
 
-    static NodeFile read(Path file) {
+    public static NodeFile read(Path file) {
         String problem;
         try {
             if (Files.size(file) <= BYTES_MAX) {
-                String text = SavedText.decode(Files.readAllBytes(file));
-                return new NodeFile(file, YAMLMapper.builder().build().readTree(text));
+                return new NodeFile(file, SavedText.decode(Files.readAllBytes(file)));
             }
             problem = "is too large";
         } catch (IOException e) {
@@ -55,20 +63,105 @@ public final class NodeFile {
         }
     }
 
-    /** The address of the API of the node that is configured on this machine, if one is. */
-    public static Optional<String> localApi() {
-        return readIfPossible(Path.of(DEFAULT_PATH))
-                .map(node -> node.root.at("/addresses/api"))
-                .filter(JsonNode::isString)
-                .map(JsonNode::asString);
+    /** The node that is configured on this machine, if one is. */
+    public static Optional<NodeFile> ofThisMachine() {
+        return readIfPossible(Path.of(DEFAULT_PATH));
     }
 
     String cluster() {
         return text(root.path("cluster"), "cluster");
     }
 
-    String api() {
+    UUID clusterId() {
+        try {
+            return UUID.fromString(cluster());
+        } catch (IllegalArgumentException _) {
+            throw CliException.failed(file + ": 'cluster' is not a UUID; correct it");
+        }
+    }
+
+    public String api() {
         return text(root.at("/addresses/api"), "addresses.api");
+    }
+
+    /** Empty if it is missing. */
+    public Optional<String> findApi() {
+        return Optional.ofNullable(root.at("/addresses/api").stringValue(null));
+    }
+
+    /** The API's IP address, without port and brackets. */
+    String apiHost() {
+        return api().replaceAll("^\\[|]?:[0-9]+$", "");
+    }
+
+    int node() {
+        int node = root.path("node").asInt(0);
+        if (node == 0) {
+            throw missing("node");
+        }
+        return node;
+    }
+
+    Path metadataDirectory() {
+        return path(root.path("metadataDirectory"), "metadataDirectory");
+    }
+
+    /** Empty if the node is open. */
+    Optional<TlsDirectory> tlsDirectory() {
+        return root.path("security").isObject()
+                ? Optional.of(
+                        new TlsDirectory(
+                                path(root.at("/security/directory"), "security.directory")))
+                : Optional.empty();
+    }
+
+    /** With the node's admin token; empty if the node is open. */
+    public Optional<Credentials> localCredentials() {
+        return tlsDirectory()
+                .map(tls ->
+                        new Credentials(
+                                ClusterTrust.of(tls.readCa()),
+                                CredentialFile.read(
+                                        localTokenFile(),
+                                        Secrets::parseApiToken,
+                                        "run this as root, after the node has started")));
+    }
+
+    /** The same, but without a token for a user who may not read it. */
+    public Optional<Credentials> readableCredentials() {
+        Optional<TlsDirectory> tls = tlsDirectory().filter(each -> Files.isReadable(each.caFile()));
+        return tls.isPresent() && Files.isReadable(localTokenFile())
+                ? localCredentials()
+                : tls.map(each -> new Credentials(ClusterTrust.of(each.readCa()), ""));
+    }
+
+    private Path localTokenFile() {
+        return metadataDirectory().resolve(TlsDirectory.LOCAL_TOKEN_FILE);
+    }
+
+    /** The whole file. */
+    String text() {
+        return text;
+    }
+
+    /** Whether another text configures the same, except that it has TLS. */
+    boolean isSameWithTls(String other) {
+        try {
+            return new NodeFile(file, other).root instanceof ObjectNode changed
+                    && root.deepCopy() instanceof ObjectNode original
+                    && changed.path("security").isObject()
+                    && changed.without("security").equals(original.without("security"));
+        } catch (JacksonException _) {
+            return false;
+        }
+    }
+
+    private Path path(JsonNode value, String key) {
+        try {
+            return file.resolveSibling(text(value, key));
+        } catch (InvalidPathException _) {
+            throw missing(key);
+        }
     }
 
     /** Raft addresses by node id. */

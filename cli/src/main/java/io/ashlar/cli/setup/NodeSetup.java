@@ -1,22 +1,21 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.CliException;
+import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
+import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -42,9 +41,9 @@ final class NodeSetup {
      */
     record Membership(String cluster, int node, SortedMap<Integer, String> voters) {}
 
-    /** Makes the key file. */
+    /** Makes the key file, and the credentials of a secure node. Called after the checks. */
     interface Keys {
-        void writeTo(Path file) throws IOException;
+        Optional<TlsFiles> writeTo(Path keyFile) throws IOException;
     }
 
     private final SetupOptions options;
@@ -79,8 +78,8 @@ final class NodeSetup {
     }
 
     /** Whether the files were written; they are not in a dry run. */
-    boolean run(Membership membership, Keys keys) {
-        String text = text(membership);
+    boolean run(Membership membership, boolean isSecure, Keys keys) {
+        String text = text(membership) + "security: " + security(isSecure) + "\n";
         try {
             check(text);
             if (options.isDryRun) {
@@ -125,6 +124,11 @@ final class NodeSetup {
         return String.join("\n", lines) + "\n";
     }
 
+    private String security(boolean isSecure) {
+        String encryption = options.isDataInTheClear ? ", encryptData: false" : "";
+        return isSecure ? "{directory: " + TlsFiles.DIRECTORY + encryption + "}" : "none";
+    }
+
     /** A JSON string is also a YAML string. */
     private static String quoted(Object value) {
         return StringNode.valueOf(value.toString()).toString();
@@ -164,16 +168,22 @@ final class NodeSetup {
         Files.createDirectories(directory());
         Files.createDirectories(metadata);
         Path keyFile = configuration.resolveSibling(KEY_FILE);
-        keys.writeTo(keyFile);
+        Optional<TlsFiles> tls = keys.writeTo(keyFile);
         if (membership.voters.containsKey(membership.node)) {
-            writeDurably(metadata.resolve(BOOTSTRAP_MARKER), new byte[0], "rw-r--r--");
+            DurableFile.write(metadata.resolve(BOOTSTRAP_MARKER), new byte[0], DurableFile.PUBLIC);
         }
         boolean isService =
                 configuration.equals(Path.of(NodeFile.DEFAULT_PATH)) && Files.exists(UNIT);
         if (isService) {
             prepareService(keyFile);
         }
-        writeDurably(configuration, text.getBytes(StandardCharsets.UTF_8), "rw-r--r--");
+        if (tls.isPresent()) {
+            tls.get()
+                    .write(
+                            new TlsDirectory(configuration.resolveSibling(TlsFiles.DIRECTORY)),
+                            metadata);
+        }
+        DurableFile.write(configuration, text.getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
         out.printf(
                 "wrote %s: node %s of cluster %s%n",
                 configuration, membership.node, membership.cluster);
@@ -210,28 +220,7 @@ final class NodeSetup {
             Files.setOwner(keyFile, user);
         }
         Files.createDirectories(MOUNTS.resolveSibling(""));
-        writeDurably(MOUNTS, mounts.toString().getBytes(StandardCharsets.UTF_8), "rw-r--r--");
-    }
-
-    /** Replaces a file in one step, and fsyncs it and its directory. */
-    static void writeDurably(Path file, byte[] contents, String mode) throws IOException {
-        Path directory = file.resolveSibling("");
-        Path draft = Files.createTempFile(directory, ".draft", ""); // only its owner can read it
-        try {
-            try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-                ByteBuffer buffer = ByteBuffer.wrap(contents);
-                while (buffer.hasRemaining()) {
-                    channel.write(buffer);
-                }
-                channel.force(true);
-            }
-            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(draft);
-        }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFile.write(
+                MOUNTS, mounts.toString().getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
     }
 }

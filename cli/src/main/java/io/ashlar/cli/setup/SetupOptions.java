@@ -75,6 +75,13 @@ final class SetupOptions {
             description = "Add N to every port; the same on all nodes.")
     int portOffset;
 
+    @Option(
+            names = "--no-encrypt-data",
+            description =
+                    "On a trusted storage network: authenticate other nodes, but do not encrypt"
+                            + " data to those that have this setting too.")
+    boolean isDataInTheClear;
+
     @Option(names = "--dry-run", description = "Run the checks, and print the configuration only.")
     boolean isDryRun;
 

@@ -111,6 +111,7 @@ final class AdministrationRules {
         }
         if (request.address().length() > Limits.ADDRESS_MAX
                 || request.user().length() > Limits.NAME_MAX
+                || request.token().length() > Limits.NAME_MAX
                 || request.action().length() > Limits.AUDIT_TEXT_MAX
                 || request.detail().length() > Limits.AUDIT_TEXT_MAX
                 || request.step() < 0) {

@@ -10,6 +10,7 @@ import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.reservation.ReservationChange;
+import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
@@ -574,6 +575,19 @@ public sealed interface Command {
 
     /** Takes a volume away from the hosts of a group. */
     record UnmapVolumeFromGroup(String group, VolumeId volume) implements Command {}
+
+    /** Adds an API token. */
+    record CreateToken(ApiToken token) implements Command {}
+
+    /** Deletes an API token. */
+    record RevokeToken(String name) implements Command {}
+
+    /**
+     * Records the key that a node authenticates with, and revokes its former one.
+     *
+     * @param expected the former key; empty if there is none
+     */
+    record SetNodeKey(NodeId node, String expected, String key) implements Command {}
 
     /**
      * A change that somebody asked the administration interface for: done once for each key, and

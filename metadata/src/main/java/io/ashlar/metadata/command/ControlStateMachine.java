@@ -104,6 +104,9 @@ public final class ControlStateMachine {
             case Command.LeaveHostGroup c -> HostGroupRules.leave(step, c);
             case Command.MapVolumeToGroup c -> HostGroupRules.map(step, c);
             case Command.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
+            case Command.CreateToken c -> AccessRules.createToken(step, c);
+            case Command.RevokeToken c -> AccessRules.revokeToken(step, c);
+            case Command.SetNodeKey c -> AccessRules.setNodeKey(step, c);
             case Command.Administer c -> AdministrationRules.administer(step, c);
             case Command.ConcludeRequest c -> AdministrationRules.conclude(step, c);
         };

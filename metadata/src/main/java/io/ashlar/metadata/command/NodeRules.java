@@ -198,7 +198,8 @@ final class NodeRules {
     static Result remove(Step step, Command.RemoveNode command) {
         ControlState state = step.state();
         NodeId node = command.node();
-        if (!state.nodes().containsKey(node)) {
+        // A node that joined and never started has only a key.
+        if (!state.nodes().containsKey(node) && !state.access().nodeKeys().containsKey(node)) {
             return noNode(step, node);
         }
         long held = 0;

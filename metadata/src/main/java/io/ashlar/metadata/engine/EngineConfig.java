@@ -1,9 +1,11 @@
 package io.ashlar.metadata.engine;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.security.PeerTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
  * @param bootId of the host's kernel
  * @param timing how fast it notices and how often it tidies up
  * @param halted told once why the engine stopped for good; must end the process
+ * @param tls empty if the cluster is open
  */
 public record EngineConfig(
         NodeId node,
@@ -29,9 +32,34 @@ public record EngineConfig(
         boolean bootstrap,
         UUID bootId,
         Timing timing,
-        Consumer<String> halted) {
+        Consumer<String> halted,
+        Optional<PeerTls> tls) {
     public EngineConfig {
         voters = List.copyOf(voters);
+    }
+
+    /** Of an open cluster. */
+    public EngineConfig(
+            NodeId node,
+            String raftAddress,
+            UUID clusterId,
+            Path directory,
+            List<Voter> voters,
+            boolean bootstrap,
+            UUID bootId,
+            Timing timing,
+            Consumer<String> halted) {
+        this(
+                node,
+                raftAddress,
+                clusterId,
+                directory,
+                voters,
+                bootstrap,
+                bootId,
+                timing,
+                halted,
+                Optional.empty());
     }
 
     /**

@@ -13,9 +13,8 @@ final class Appenders {
     private final Set<LogAppender> running = ConcurrentHashMap.newKeySet();
     private final LeadConfirmations lead = new LeadConfirmations(running);
 
-    /** What hands this to the factory. */
-    Parameters parameters() {
-        Parameters parameters = new Parameters();
+    /** Adds this to a server's parameters, which hand it to the factory. */
+    Parameters addTo(Parameters parameters) {
         parameters.put(Appenders.class.getName(), this, Appenders.class);
         return parameters;
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
@@ -145,6 +146,7 @@ final class FirstStart {
     private static List<Answer> ask(
             EngineConfig config, RaftProperties properties, Collection<RaftPeer> peers) {
         RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(config.clusterId()), peers);
+        Parameters parameters = RaftTls.parameters(config);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<Optional<Answer>>> calls =
                     peers.stream()
@@ -152,7 +154,8 @@ final class FirstStart {
                             .filter(node -> !node.equals(config.node()))
                             .map(node ->
                                     CompletableFuture.supplyAsync(
-                                                    () -> ask(node, properties, group), threads)
+                                                    () -> ask(node, properties, parameters, group),
+                                                    threads)
                                             .completeOnTimeout(
                                                     Optional.empty(),
                                                     ANSWER_MILLIS_MAX,
@@ -165,10 +168,12 @@ final class FirstStart {
         }
     }
 
-    private static Optional<Answer> ask(NodeId other, RaftProperties properties, RaftGroup group) {
+    private static Optional<Answer> ask(
+            NodeId other, RaftProperties properties, Parameters parameters, RaftGroup group) {
         try (RaftClient client =
                 RaftClient.newBuilder()
                         .setProperties(properties)
+                        .setParameters(parameters)
                         .setRaftGroup(group)
                         .setRetryPolicy(RetryPolicies.noRetry())
                         .build()) {

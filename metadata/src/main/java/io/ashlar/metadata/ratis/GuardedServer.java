@@ -66,15 +66,7 @@ final class GuardedServer implements InvocationHandler {
      * answered in its name, or one log would count twice.
      */
     private void checkReceiver(@Nullable Object asked) throws IOException {
-        RaftRpcRequestProto request =
-                switch (asked) {
-                    case AppendEntriesRequestProto append -> append.getServerRequest();
-                    case RequestVoteRequestProto vote -> vote.getServerRequest();
-                    case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
-                    case ReadIndexRequestProto read -> read.getServerRequest();
-                    case StartLeaderElectionRequestProto election -> election.getServerRequest();
-                    case null, default -> null;
-                };
+        RaftRpcRequestProto request = header(asked);
         if (request != null && !request.getReplyId().equals(server.getId().toByteString())) {
             throw new IOException(
                     "this is "
@@ -83,6 +75,18 @@ final class GuardedServer implements InvocationHandler {
                             + request.getReplyId().toStringUtf8()
                             + ", which has moved");
         }
+    }
+
+    /** Sender and receiver of a request between servers; null for anything else. */
+    static @Nullable RaftRpcRequestProto header(@Nullable Object asked) {
+        return switch (asked) {
+            case AppendEntriesRequestProto append -> append.getServerRequest();
+            case RequestVoteRequestProto vote -> vote.getServerRequest();
+            case InstallSnapshotRequestProto snapshot -> snapshot.getServerRequest();
+            case ReadIndexRequestProto read -> read.getServerRequest();
+            case StartLeaderElectionRequestProto election -> election.getServerRequest();
+            case null, default -> null;
+        };
     }
 
     private CompletableFuture<ReadIndexReplyProto> readIndex(ReadIndexRequestProto request)

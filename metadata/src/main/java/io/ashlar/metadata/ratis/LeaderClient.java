@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
@@ -41,6 +42,7 @@ final class LeaderClient implements AutoCloseable {
             TimeDuration.valueOf(150, TimeUnit.MILLISECONDS);
 
     private final RaftProperties properties;
+    private final Parameters parameters;
     private final RaftServer.Division division;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(
@@ -52,7 +54,8 @@ final class LeaderClient implements AutoCloseable {
 
     private boolean isClosed;
 
-    LeaderClient(RaftProperties properties, RaftServer.Division division) {
+    LeaderClient(RaftProperties properties, Parameters parameters, RaftServer.Division division) {
+        this.parameters = parameters;
         this.properties = properties;
         this.division = division;
     }
@@ -227,6 +230,7 @@ final class LeaderClient implements AutoCloseable {
     private RaftClient clientOf(Collection<RaftPeer> voters) {
         return RaftClient.newBuilder()
                 .setProperties(properties)
+                .setParameters(parameters)
                 .setRaftGroup(RaftGroup.valueOf(division.getMemberId().getGroupId(), voters))
                 .setLeaderId(division.getInfo().getLeaderId())
                 .setRetryPolicy(

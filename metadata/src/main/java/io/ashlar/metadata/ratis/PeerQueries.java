@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
 import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
@@ -34,10 +35,12 @@ final class PeerQueries {
     private static final int QUERY_BYTES = 1 + Integer.BYTES;
 
     private final RaftProperties properties;
+    private final Parameters parameters;
     private final RaftGroupId group;
 
     PeerQueries(EngineConfig config, RaftProperties properties) {
         this.properties = properties;
+        this.parameters = RaftTls.parameters(config);
         this.group = RaftGroupId.valueOf(config.clusterId());
     }
 
@@ -90,6 +93,7 @@ final class PeerQueries {
                         .build();
         return RaftClient.newBuilder()
                 .setProperties(properties)
+                .setParameters(parameters)
                 .setRaftGroup(RaftGroup.valueOf(group, there))
                 .setRetryPolicy(RetryPolicies.noRetry())
                 .build();

@@ -111,7 +111,8 @@ final class RatisRun implements AutoCloseable {
                     server.getDivision(RaftGroupId.valueOf(config.clusterId()));
             beforeStart.run();
             server.start();
-            LeaderClient leaders = new LeaderClient(properties, division);
+            LeaderClient leaders =
+                    new LeaderClient(properties, RaftTls.parameters(config), division);
             complete = true;
             return new RatisRun(
                     server,
@@ -157,7 +158,7 @@ final class RatisRun implements AutoCloseable {
                                 ? StartupOption.RECOVER
                                 : StartupOption.FORMAT)
                 .setProperties(properties)
-                .setParameters(appenders.parameters())
+                .setParameters(appenders.addTo(RaftTls.parameters(config)))
                 .setStateMachine(machine)
                 .build();
     }

@@ -7,6 +7,7 @@ import io.ashlar.metadata.command.AdminRequest;
  * Somebody has changed something by the administration interface; see {@link AdminRequest}.
  *
  * @param index log index of the change
+ * @param token the name of the API token; empty if the API was open
  */
 public record AuditEntry(
         long index,
@@ -15,4 +16,5 @@ public record AuditEntry(
         String address,
         String user,
         String action,
-        String detail) {}
+        String detail,
+        String token) {}

@@ -38,6 +38,7 @@ import java.util.UUID;
  * @param jobs work that takes long
  * @param administration what was changed by the administration interface
  * @param imports volumes that are being made from streams, and what snapshots came that way
+ * @param access API tokens and the keys of nodes
  */
 public record ControlState(
         long index,
@@ -57,7 +58,8 @@ public record ControlState(
         ClusterSettings settings,
         JobBoard jobs,
         Administration administration,
-        ImportBook imports) {
+        ImportBook imports,
+        Access access) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -78,7 +80,8 @@ public record ControlState(
                     ClusterSettings.VERSION_1,
                     JobBoard.EMPTY,
                     Administration.EMPTY,
-                    ImportBook.EMPTY);
+                    ImportBook.EMPTY,
+                    Access.EMPTY);
 
     /** The state before the first command: no cluster yet, nothing in it. */
     public static ControlState initial() {
@@ -149,6 +152,11 @@ public record ControlState(
         return !clusterId.equals(NO_CLUSTER);
     }
 
+    /** Whether the first pool was created, which happens once all first voters have registered. */
+    public boolean isFounded() {
+        return nextPoolId > 1;
+    }
+
     /** Whether this very process is its node's newest one. */
     public boolean isRegistered(ProcessId process) {
         NodeRecord node = nodes.get(process.node());
@@ -181,6 +189,7 @@ public record ControlState(
         left.remove(node);
         Draft next = new Draft(this);
         next.nodes = Collections.unmodifiableSortedMap(left);
+        next.access = access.withoutNode(node);
         return next.done();
     }
 
@@ -343,6 +352,12 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withAccess(Access other) {
+        Draft next = new Draft(this);
+        next.access = other;
+        return next.done();
+    }
+
     private static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
         TreeMap<K, V> copy = new TreeMap<>(map);
         copy.put(key, value);
@@ -375,6 +390,7 @@ public record ControlState(
         JobBoard jobs;
         Administration administration;
         ImportBook imports;
+        Access access;
 
         Draft(ControlState from) {
             index = from.index;
@@ -395,6 +411,7 @@ public record ControlState(
             jobs = from.jobs;
             administration = from.administration;
             imports = from.imports;
+            access = from.access;
         }
 
         ControlState done() {
@@ -416,7 +433,8 @@ public record ControlState(
                     settings,
                     jobs,
                     administration,
-                    imports);
+                    imports,
+                    access);
         }
     }
 }

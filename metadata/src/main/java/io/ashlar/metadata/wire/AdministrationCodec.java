@@ -17,7 +17,7 @@ import java.util.TreeMap;
  *
  * <pre>
  * entries of the audit log, 4; then for each:
- *   index, 8; millis, 8; node, 2; address, user, action, detail, texts
+ *   index, 8; millis, 8; node, 2; address, user, action, detail, texts; since version 20 token, text
  * requests with a key, 4; then for each:
  *   key, text; index, 8; digest, 8; values, 4, and each, 8; status, 2; answer, text
  * </pre>
@@ -45,7 +45,11 @@ final class AdministrationCodec {
         Fields.writeText(out, request.detail());
     }
 
-    static AdminRequest readRequest(ByteBuf in) {
+    static AdminRequest readRequest(ByteBuf in, boolean hasToken) {
+        String token = hasToken ? Fields.readText(in) : "";
+        if (hasToken && token.isEmpty()) {
+            throw new WireFormatException("a token without a name");
+        }
         return new AdminRequest(
                 Fields.readText(in),
                 Wire.readInt(in),
@@ -55,7 +59,8 @@ final class AdministrationCodec {
                 Fields.readText(in),
                 Fields.readText(in),
                 Fields.readText(in),
-                Fields.readText(in));
+                Fields.readText(in),
+                token);
     }
 
     /**
@@ -83,6 +88,7 @@ final class AdministrationCodec {
             Fields.writeText(out, entry.user());
             Fields.writeText(out, entry.action());
             Fields.writeText(out, entry.detail());
+            Fields.writeText(out, entry.token());
         }
         out.writeInt(administration.requests().size());
         administration
@@ -98,7 +104,7 @@ final class AdministrationCodec {
                 });
     }
 
-    static Administration read(ByteBuf in) {
+    static Administration read(ByteBuf in, boolean hasTokens) {
         int entries = Wire.readCount(in, Limits.AUDIT_ENTRIES_MAX, ENTRY_BYTES_MIN);
         List<AuditEntry> audit = new ArrayList<>(entries);
         for (int i = 0; i < entries; i++) {
@@ -110,7 +116,8 @@ final class AdministrationCodec {
                             Fields.readText(in),
                             Fields.readText(in),
                             Fields.readText(in),
-                            Fields.readText(in)));
+                            Fields.readText(in),
+                            hasTokens ? Fields.readText(in) : ""));
         }
         TreeMap<String, DoneRequest> requests = new TreeMap<>();
         for (int i = Wire.readCount(in, Limits.KEYED_REQUESTS_MAX, REQUEST_BYTES_MIN); i > 0; i--) {

@@ -136,6 +136,14 @@ final class CommandCodec {
 
     private static final int SET_NQN = 103;
     private static final int CREATE_FOR_EVERY_HOST = 104;
+    private static final int CREATE_TOKEN = 105;
+    private static final int REVOKE_TOKEN = 106;
+    private static final int SET_NODE_KEY = 107;
+
+    /** As {@link #ADMINISTER} and {@link #CONCLUDE_REQUEST}, with a token's name in front. */
+    private static final int ADMINISTER_WITH_TOKEN = 108;
+
+    private static final int CONCLUDE_WITH_TOKEN = 109;
 
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
@@ -457,16 +465,34 @@ final class CommandCodec {
                     out.writeByte(UNMAP_FROM_EVERY_HOST).writeLong(volume.value());
             case Command.AgeTrash(var parts) ->
                     TraitsCodec.writeAged(out.writeByte(AGE_TRASH), parts);
+            case Command.CreateToken(var token) ->
+                    AccessCodec.writeToken(out.writeByte(CREATE_TOKEN), token);
+            case Command.RevokeToken(var name) ->
+                    Fields.writeText(out.writeByte(REVOKE_TOKEN), name);
+            case Command.SetNodeKey(var node, var expected, var key) -> {
+                Fields.writeNode(out.writeByte(SET_NODE_KEY), node);
+                Fields.writeText(out, expected);
+                Fields.writeText(out, key);
+            }
             case Command.Administer(var request, var change) -> {
-                AdministrationCodec.writeRequest(out.writeByte(ADMINISTER), request);
+                writeRequest(out, request, ADMINISTER, ADMINISTER_WITH_TOKEN);
                 write(out, change);
             }
             case Command.ConcludeRequest(var request, int status, var answer) -> {
-                AdministrationCodec.writeRequest(out.writeByte(CONCLUDE_REQUEST), request);
+                writeRequest(out, request, CONCLUDE_REQUEST, CONCLUDE_WITH_TOKEN);
                 out.writeShort(status);
                 AdministrationCodec.writeAnswer(out, answer);
             }
         }
+    }
+
+    private static void writeRequest(ByteBuf out, AdminRequest request, int plain, int withToken) {
+        if (request.token().isEmpty()) {
+            out.writeByte(plain);
+        } else {
+            Fields.writeText(out.writeByte(withToken), request.token());
+        }
+        AdministrationCodec.writeRequest(out, request);
     }
 
     private static void writeNode(ByteBuf out, NodeRecord node, int plain, int withNvme) {
@@ -742,10 +768,16 @@ final class CommandCodec {
                     new Command.MapToEveryHost(Fields.readVolume(in), Wire.readInt(in));
             case UNMAP_FROM_EVERY_HOST -> new Command.UnmapFromEveryHost(Fields.readVolume(in));
             case AGE_TRASH -> new Command.AgeTrash(TraitsCodec.readAged(in));
-            case ADMINISTER -> readAdminister(in);
-            case CONCLUDE_REQUEST ->
+            case CREATE_TOKEN -> new Command.CreateToken(AccessCodec.readToken(in));
+            case REVOKE_TOKEN -> new Command.RevokeToken(Fields.readText(in));
+            case SET_NODE_KEY ->
+                    new Command.SetNodeKey(
+                            Fields.readNode(in), Fields.readText(in), Fields.readText(in));
+            case ADMINISTER, ADMINISTER_WITH_TOKEN ->
+                    readAdminister(in, kind == ADMINISTER_WITH_TOKEN);
+            case CONCLUDE_REQUEST, CONCLUDE_WITH_TOKEN ->
                     new Command.ConcludeRequest(
-                            AdministrationCodec.readRequest(in),
+                            AdministrationCodec.readRequest(in, kind == CONCLUDE_WITH_TOKEN),
                             Wire.readShort(in),
                             AdministrationCodec.readAnswer(in));
             default -> throw Fields.unknown("command kind", kind);
@@ -761,11 +793,14 @@ final class CommandCodec {
     }
 
     /** No request is within another one: a few bytes of them could exhaust the stack. */
-    private static Command readAdminister(ByteBuf in) {
-        AdminRequest request = AdministrationCodec.readRequest(in);
+    private static Command readAdminister(ByteBuf in, boolean hasToken) {
+        AdminRequest request = AdministrationCodec.readRequest(in, hasToken);
         Wire.need(in, 1);
         int kind = in.getUnsignedByte(in.readerIndex());
-        if (kind == ADMINISTER || kind == CONCLUDE_REQUEST) {
+        if (kind == ADMINISTER
+                || kind == CONCLUDE_REQUEST
+                || kind == ADMINISTER_WITH_TOKEN
+                || kind == CONCLUDE_WITH_TOKEN) {
             throw new WireFormatException("a request within a request");
         }
         return new Command.Administer(request, read(in));

@@ -9,6 +9,7 @@ import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.common.reservation.ReservationTable;
+import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
@@ -51,6 +52,9 @@ final class ControlStateCodec {
 
     /** The first version that ends with what nodes and hosts have for NVMe. */
     private static final int VERSION_WITH_NVME = 19;
+
+    /** The first version with API tokens, also in the audit log, and the keys of nodes. */
+    private static final int VERSION_WITH_ACCESS = 20;
 
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
@@ -98,6 +102,7 @@ final class ControlStateCodec {
         out.writeInt(state.nextPoolId());
         NvmeCodec.writeNodes(out, state.nodes().values());
         NvmeCodec.writeNqns(out, state.nqns());
+        AccessCodec.write(out, state.access());
     }
 
     private static void writeReservations(ByteBuf out, ControlState state) {
@@ -153,7 +158,8 @@ final class ControlStateCodec {
         readReservations(in, volumes);
         settings = settings.withExplicitAlua(Wire.readBoolean(in));
         SortedMap<String, HostGroup> hostGroups = HostGroupCodec.read(in, hosts.keySet(), mappings);
-        Administration administration = AdministrationCodec.read(in);
+        Administration administration =
+                AdministrationCodec.read(in, version >= VERSION_WITH_ACCESS);
         settings = settings.withTrash(TraitsCodec.readTrash(in));
         TraitsCodec.read(in, volumes);
         LayersCodec.read(in, volumes);
@@ -193,7 +199,8 @@ final class ControlStateCodec {
                 settings,
                 jobs,
                 administration,
-                imports);
+                imports,
+                version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
@@ -334,7 +341,7 @@ final class ControlStateCodec {
                 Optional.empty());
     }
 
-    private static <K, V> void putNew(Map<K, V> map, K key, V value) {
+    static <K, V> void putNew(Map<K, V> map, K key, V value) {
         if (map.putIfAbsent(key, value) != null) {
             throw new WireFormatException(key + " is there twice");
         }

@@ -33,8 +33,11 @@ public final class SnapshotCodec {
     /** The first one that was released. */
     private static final int OLDEST = 18;
 
-    /** Since 19 nodes have an address for NVMe, and hosts names. */
-    private static final int VERSION = 19;
+    /**
+     * Since 19 nodes have an address for NVMe, and hosts names; since 20 there are tokens and node
+     * keys.
+     */
+    private static final int VERSION = 20;
 
     private static final Frame FRAME =
             new Frame(

@@ -67,7 +67,8 @@ class GoldenFilesTest {
                     new Written("entry-v1-every-host", 78),
                     new Written("entry-v1-returned-nodes", 79),
                     new Written("entry-v1-nqns", 80),
-                    new Written("entry-v1-assigned-luns", 81));
+                    new Written("entry-v1-assigned-luns", 81),
+                    new Written("entry-v1-access", 86));
 
     @Test
     void commandsAreWrittenAsTheyWere() throws IOException {

@@ -16,6 +16,7 @@ import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
 import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.JobKind;
@@ -26,6 +27,7 @@ import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +65,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 81;
+    public static final int KINDS = 86;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -286,6 +288,20 @@ public final class Samples {
             case 80 ->
                     new Command.CreateForEveryHost(
                             command(List.of(10, 45, 61, 65).get(random.nextInt(4))));
+            case 81 ->
+                    new Command.CreateToken(
+                            new ApiToken(
+                                    name(),
+                                    Role.values()[random.nextInt(3)],
+                                    fingerprint(),
+                                    1000,
+                                    random.nextInt(2) * 2000L));
+            case 82 -> new Command.RevokeToken(name());
+            case 83 ->
+                    new Command.SetNodeKey(
+                            node(), random.nextInt(2) == 0 ? "" : fingerprint(), fingerprint());
+            case 84 -> new Command.Administer(requestWithToken(), command(81));
+            case 85 -> new Command.ConcludeRequest(requestWithToken(), 204, "");
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0
@@ -306,6 +322,15 @@ public final class Samples {
                                             random.nextInt(1000))));
             default -> new Command.UnmapVolume("iqn." + name(), volume());
         };
+    }
+
+    private String fingerprint() {
+        return Integer.toString(random.nextInt(6)).repeat(64);
+    }
+
+    private AdminRequest requestWithToken() {
+        return new AdminRequest(
+                "k3", 0, 1, node(), 9, "192.0.2.1", name(), "POST /v1/tokens", "", "ci");
     }
 
     private AdminRequest request() {

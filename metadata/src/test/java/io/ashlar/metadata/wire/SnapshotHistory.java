@@ -20,6 +20,7 @@ import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
@@ -27,6 +28,7 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -72,7 +74,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withOlderTrash);
 
     /** What versions after the first can say more, in their order. */
-    private static final List<UnaryOperator<Snapshot>> LATER = List.of(SnapshotHistory::withNvme);
+    private static final List<UnaryOperator<Snapshot>> LATER =
+            List.of(SnapshotHistory::withNvme, SnapshotHistory::withAccess);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -382,6 +385,19 @@ final class SnapshotHistory {
     }
 
     /** A node that serves it, and a host that is known by two names. */
+    private static Snapshot withAccess(Snapshot snapshot) {
+        NodeId node = snapshot.state().nodes().firstKey();
+        var request =
+                new AdminRequest(
+                        "", 0, 1, node, 9, "192.0.2.1", "", "POST /v1/tokens", "", "root@node1");
+        var token = new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000);
+        return after(
+                snapshot,
+                new Command.Administer(request, new Command.CreateToken(token)),
+                new Command.SetNodeKey(node, "", "a".repeat(64)),
+                new Command.SetNodeKey(node, "a".repeat(64), "b".repeat(64)));
+    }
+
     private static Snapshot withNvme(Snapshot snapshot) {
         NodeRecord node = snapshot.state().nodes().firstEntry().getValue();
         return after(

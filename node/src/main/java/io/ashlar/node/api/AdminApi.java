@@ -1,5 +1,6 @@
 package io.ashlar.node.api;
 
+import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
@@ -9,12 +10,14 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -46,10 +49,20 @@ public final class AdminApi {
 
     private final List<Route> routes = new ArrayList<>();
     private final Changes changes;
+    private final Optional<ApiSecurity> security;
+    private final Optional<Authenticator> authenticator;
 
-    public AdminApi(MetadataClient metadata, LocalNode local, Peers peers, RandomSource random) {
+    public AdminApi(
+            MetadataClient metadata,
+            LocalNode local,
+            Peers peers,
+            RandomSource random,
+            Optional<ApiSecurity> security) {
         ControlAccess control = new ControlAccess(metadata);
         changes = new Changes(control, local);
+        this.security = security;
+        JoinTokens joinTokens = new JoinTokens(InstantSource.system());
+        authenticator = security.map(secure -> new Authenticator(secure, control, joinTokens));
         ClusterHandlers cluster = new ClusterHandlers(control, local, peers);
         FenceHandlers fences = new FenceHandlers(control, local, peers);
         Stamps stamps = new Stamps(local);
@@ -263,6 +276,9 @@ public final class AdminApi {
                                 keys.openStreamKey(
                                         r.body(ClusterSchemas.OpenStreamKey.class), r.caller())));
 
+        addAccess(
+                new TokenHandlers(control, security),
+                new JoinHandlers(control, local, security, joinTokens));
         addHostGroups(new HostGroupHandlers(control));
         addTraits(volumes, new TrashHandlers(control, volumes));
 
@@ -306,6 +322,26 @@ public final class AdminApi {
                                 200,
                                 "text/plain; version=0.0.4; charset=utf-8",
                                 local.metrics().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void addAccess(TokenHandlers tokens, JoinHandlers joins) {
+        named("/v1/tokens", r -> tokens.list(), AccessSchemas.Token::name);
+        add("POST", "/v1/tokens", (r, p) -> tokens.create(r.body(AccessSchemas.CreateToken.class)));
+        add(
+                "DELETE",
+                "/v1/tokens/{token}",
+                (r, p) -> {
+                    tokens.revoke(of(p, "token"));
+                    return ApiResponse.empty();
+                });
+        // These must work without a leader, so they cannot go through Changes.
+        addData(
+                "POST",
+                "/v1/join-tokens",
+                (r, p) ->
+                        joins.createToken(r.body(AccessSchemas.CreateJoinToken.class), r.caller()));
+        get("/v1/join", (r, p) -> ApiResponse.ok(joins.outline(r.caller())));
+        addData("POST", "/v1/join", (r, p) -> joins.join(r));
     }
 
     private void addHostGroups(HostGroupHandlers groups) {
@@ -601,6 +637,18 @@ public final class AdminApi {
         return routes.stream().map(r -> r.method() + " " + String.join("/", r.pattern())).toList();
     }
 
+    /** Empty if the API is open. */
+    Optional<ApiSecurity> security() {
+        return security;
+    }
+
+    /** Who sent a request; throws an {@link ApiException} for a stranger. */
+    Caller authenticate(Authenticator.Presented request) {
+        return authenticator
+                .map(secure -> secure.authenticate(request))
+                .orElseGet(() -> new Caller(request.origin(), request.user()));
+    }
+
     /** Answers a request; it never throws. */
     ApiResponse handle(ApiRequest request) {
         try {
@@ -628,6 +676,11 @@ public final class AdminApi {
                 continue;
             }
             if (route.method().equals(method)) {
+                if (security.isPresent()) {
+                    request.caller()
+                            .checkAllowed(
+                                    Contract.roleOf(method, String.join("/", route.pattern())));
+                }
                 checkInput(route, request);
                 return method.equals("GET") || route.carriesData()
                         ? route.handler().handle(request, parameters)

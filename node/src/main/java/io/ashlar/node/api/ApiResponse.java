@@ -12,6 +12,7 @@ import java.util.Map;
  */
 record ApiResponse(int status, String contentType, byte[] body, Map<String, String> headers) {
     static final String JSON = "application/json";
+    private static final String CACHE_CONTROL = "Cache-Control";
 
     ApiResponse(int status, String contentType, byte[] body) {
         this(status, contentType, body, Map.of());
@@ -23,6 +24,19 @@ record ApiResponse(int status, String contentType, byte[] body, Map<String, Stri
 
     static ApiResponse created(Object view) {
         return json(201, view);
+    }
+
+    /** An answer that neither caches nor the control state may keep. */
+    static ApiResponse secret(int status, Object view) {
+        return new ApiResponse(
+                status,
+                JSON,
+                Json.MAPPER.writeValueAsBytes(view),
+                Map.of(CACHE_CONTROL, "no-store"));
+    }
+
+    boolean isSecret() {
+        return headers.containsKey(CACHE_CONTROL);
     }
 
     static ApiResponse empty() {

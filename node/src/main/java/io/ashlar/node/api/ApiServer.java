@@ -4,9 +4,14 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.common.Clock;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.HostPort;
+import io.ashlar.security.NodeIdentity;
+import io.ashlar.security.PeerTls;
+import io.ashlar.security.RefusalLog;
+import io.helidon.common.tls.Tls;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.WebServer;
+import io.helidon.webserver.WebServerConfig;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.net.InetAddress;
@@ -19,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTP around {@link AdminApi}, a virtual thread for each request. Until it has TLS and tokens it
- * is open to whoever reaches its port, which is why it listens on loopback unless the configuration
- * says otherwise. Requests that a browser sends for some web page are refused.
+ * HTTP around {@link AdminApi}, with a virtual thread for each connection. A secure node speaks
+ * HTTPS, and authenticates a request before it reads its body. Requests that a browser sends for a
+ * web page are refused.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
@@ -38,7 +43,11 @@ public final class ApiServer implements AutoCloseable {
     private static final HeaderName USER_HEADER = HeaderNames.create(Caller.USER_HEADER);
     private static final HeaderName FOR_HEADER = HeaderNames.create(Caller.FOR_HEADER);
 
+    private static final HeaderName TOKEN_HEADER = HeaderNames.create(Caller.TOKEN_HEADER);
+    private static final HeaderName FETCH_SITE_HEADER = HeaderNames.create("Sec-Fetch-Site");
+
     private final AdminApi api;
+    private final RefusalLog refusals = new RefusalLog("API");
     private final Clock clock;
     private final WebServer server;
     private final Semaphore pieces = new Semaphore(PIECES_MAX);
@@ -46,9 +55,10 @@ public final class ApiServer implements AutoCloseable {
     private ApiServer(AdminApi api, Clock clock, HostPort address, int connectionsMax) {
         this.api = api;
         this.clock = clock;
+        WebServerConfig.Builder builder = WebServer.builder();
+        api.security().ifPresent(security -> secure(builder, security.tls()));
         this.server =
-                WebServer.builder()
-                        .address(InetAddress.ofLiteral(address.host()))
+                builder.address(InetAddress.ofLiteral(address.host()))
                         .port(address.port())
                         .maxPayloadSize(SnapshotContents.PIECE_BYTES_MAX)
                         .maxTcpConnections(connectionsMax)
@@ -61,6 +71,12 @@ public final class ApiServer implements AutoCloseable {
                         .addConnectionSelector(new OlderHttp())
                         .routing(routing -> routing.any(this::answer))
                         .build();
+    }
+
+    /** Nodes present their certificates; everybody else presents a token. */
+    private void secure(WebServerConfig.Builder builder, PeerTls tls) {
+        var context = new ServerTlsContext(tls.trust().reporting(refusals).context(tls.keys()));
+        builder.tls(Tls.builder().sslContext(context).build()).useNio(false);
     }
 
     /**
@@ -87,11 +103,9 @@ public final class ApiServer implements AutoCloseable {
                     ? OperatorException.start(message)
                     : OperatorException.start(message, cause);
         }
-        LOG.warn(
-                "the administration interface on {} is open: no TLS, no authentication; keep it"
-                        + " on {}",
-                address,
-                address.isLoopback() ? "loopback" : "a network that you trust");
+        if (api.security().isEmpty()) {
+            LOG.warn("the API on {} is open: it has neither TLS nor authentication", address);
+        }
         return result;
     }
 
@@ -103,13 +117,23 @@ public final class ApiServer implements AutoCloseable {
     private void answer(ServerRequest request, ServerResponse response) {
         String method = request.prologue().method().text();
         String path = ApiPath.of(request.path().rawPath(), request.path().path());
+        Caller caller;
+        try {
+            caller = api.authenticate(presented(request));
+        } catch (ApiException e) {
+            refusals.accept(request.remotePeer().host() + ": " + e.getMessage());
+            request.content().consume();
+            response.header(HeaderNames.WWW_AUTHENTICATE, "Bearer");
+            send(response, method, ApiResponse.json(e.status(), e.failure()));
+            return;
+        }
         if (!api.carriesData(method, path)) {
-            answer(request, response, method, path, BODY_BYTES_MAX);
+            answer(request, response, caller, method, path, BODY_BYTES_MAX);
             return;
         }
         pieces.acquireUninterruptibly();
         try {
-            answer(request, response, method, path, SnapshotContents.PIECE_BYTES_MAX);
+            answer(request, response, caller, method, path, SnapshotContents.PIECE_BYTES_MAX);
         } finally {
             pieces.release();
         }
@@ -118,6 +142,7 @@ public final class ApiServer implements AutoCloseable {
     private void answer(
             ServerRequest request,
             ServerResponse response,
+            Caller caller,
             String method,
             String path,
             int bodyBytesMax) {
@@ -161,12 +186,16 @@ public final class ApiServer implements AutoCloseable {
                                             path,
                                             query,
                                             body,
-                                            caller(request),
+                                            caller,
                                             header(request, KEY_HEADER)));
         }
         boolean isRead = method.equals("GET") || method.equals("HEAD");
         boolean isSeen = bodyBytesMax == BODY_BYTES_MAX && !isRead;
-        audit(request, isSeen, method, path, answer.status(), clock.nanos() - begun);
+        audit(caller, isSeen, method, path, answer.status(), clock.nanos() - begun);
+        send(response, method, answer);
+    }
+
+    private static void send(ServerResponse response, String method, ApiResponse answer) {
         response.status(answer.status());
         answer.headers().forEach((name, value) -> response.header(name, value));
         if (answer.body().length > 0) {
@@ -199,25 +228,34 @@ public final class ApiServer implements AutoCloseable {
                         "send less"));
     }
 
-    private static Caller caller(ServerRequest request) {
-        String address = request.remotePeer().host();
-        String origin = header(request, FOR_HEADER);
-        return new Caller(
-                origin.isEmpty() ? address : origin + " by " + address,
-                header(request, USER_HEADER));
+    private static Authenticator.Presented presented(ServerRequest request) {
+        return new Authenticator.Presented(
+                request.remotePeer().host(),
+                header(request, USER_HEADER),
+                header(request, HeaderNames.AUTHORIZATION),
+                request.remotePeer()
+                        .tlsCertificates()
+                        .filter(chain -> chain.length > 0)
+                        .flatMap(chain -> NodeIdentity.of(chain[0])),
+                header(request, FOR_HEADER),
+                header(request, TOKEN_HEADER));
     }
 
     private static String header(ServerRequest request, HeaderName name) {
         return request.headers().first(name).orElse("");
     }
 
-    /** A page in a browser can send requests here; it cannot hide its origin, nor name our IP. */
-    private static boolean isForged(ServerRequest request) {
-        if (request.headers().contains(HeaderNames.ORIGIN)) {
+    /**
+     * A web page can make a browser send requests here, but cannot hide that. DNS rebinding shows
+     * in the host name; it gains nothing against a secure API, which may have any name.
+     */
+    private boolean isForged(ServerRequest request) {
+        if (request.headers().contains(HeaderNames.ORIGIN)
+                || header(request, FETCH_SITE_HEADER).matches("cross-site|same-site")) {
             return true;
         }
         String host = request.requestedUri().host();
-        if (host.equals("localhost")) {
+        if (api.security().isPresent() || host.equals("localhost")) {
             return false;
         }
         try {
@@ -231,19 +269,15 @@ public final class ApiServer implements AutoCloseable {
 
     /** Changes are logged; reads and pieces of volumes at debug level, since they are many. */
     private static void audit(
-            ServerRequest request,
-            boolean isSeen,
-            String method,
-            String path,
-            int status,
-            long nanos) {
+            Caller caller, boolean isSeen, String method, String path, int status, long nanos) {
         var level = isSeen ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.DEBUG;
         AUDIT.atLevel(level)
                 .log(
-                        "{} {} from {} answered {} after {} ms",
+                        "{} {} from {}{} answered {} after {} ms",
                         method,
                         path,
-                        request.remotePeer().host(),
+                        caller.address(),
+                        caller.token().isEmpty() ? "" : " with token " + caller.token(),
                         status,
                         nanos / 1_000_000);
     }

@@ -34,6 +34,7 @@ final class AuditHandler {
                 entry.address(),
                 entry.node().value(),
                 entry.action(),
-                entry.detail().isEmpty() ? null : entry.detail());
+                entry.detail().isEmpty() ? null : entry.detail(),
+                entry.token().isEmpty() ? null : entry.token());
     }
 }

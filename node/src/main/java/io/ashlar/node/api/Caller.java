@@ -1,18 +1,60 @@
 package io.ashlar.node.api;
 
+import io.ashlar.metadata.state.Role;
+
 /**
- * Who asks. There are no accounts: this is what can be seen and what the caller says, for the audit
- * log.
+ * Who sent a request.
  *
  * @param address of its end of the connection
- * @param user of its operating system, as it says; empty if it says nothing
+ * @param user of its operating system, as it claims; empty if it names none
+ * @param token the name of the token that authenticated it; empty if the API is open
  */
-record Caller(String address, String user) {
+record Caller(String address, String user, String token, Grant grant) {
     /** Header in which {@code ashlar} names the user that runs it. */
     static final String USER_HEADER = "Ashlar-User";
 
-    /** Header in which a node that hands a request on says whom it came from. */
+    /** Header in which a node that forwards a request names its source address. */
     static final String FOR_HEADER = "Ashlar-For";
 
+    /** Header in which a node that forwards a request names its token. */
+    static final String TOKEN_HEADER = "Ashlar-Token-Name";
+
     static final Caller UNKNOWN = new Caller("", "");
+
+    /** What a caller may do. */
+    sealed interface Grant {}
+
+    /** The operations of a role. */
+    record ByRole(Role role) implements Grant {}
+
+    /** Nothing but to join, with the token that has this hash. */
+    record ToJoin(String hash) implements Grant {}
+
+    /** A caller of an open API. */
+    Caller(String address, String user) {
+        this(address, user, "", new ByRole(Role.ADMIN));
+    }
+
+    /**
+     * Refuses an operation that the caller may not use.
+     *
+     * @param required the operation's {@code x-ashlar-role}
+     */
+    void checkAllowed(String required) {
+        if (required.equals(Contract.JOIN_ROLE)) {
+            return; // JoinHandlers asks for the join token
+        }
+        if (!(grant instanceof ByRole(Role role))) {
+            throw new ApiException(
+                    403, "forbidden", "a join token can only join a node", "use an API token");
+        }
+        if (!role.includes(Role.named(required).orElseThrow())) {
+            throw new ApiException(
+                    403,
+                    "forbidden",
+                    "this needs the role %s, and the token '%s' has the role %s"
+                            .formatted(required, token, role.label()),
+                    "ask an admin for another token");
+        }
+    }
 }

@@ -61,7 +61,8 @@ final class ChangeRequest {
                         words(request.caller().address(), Limits.ADDRESS_MAX),
                         words(request.caller().user(), Limits.NAME_MAX),
                         words(request.method() + " " + request.path(), Limits.AUDIT_TEXT_MAX),
-                        words(detail(request), Limits.AUDIT_TEXT_MAX));
+                        words(detail(request), Limits.AUDIT_TEXT_MAX),
+                        words(request.caller().token(), Limits.NAME_MAX));
     }
 
     /** What the thread does now, if it is a change. */
@@ -104,7 +105,8 @@ final class ChangeRequest {
                 request.address(),
                 request.user(),
                 request.action(),
-                request.detail());
+                request.detail(),
+                request.token());
     }
 
     /** To be called before anything is changed: its caller may have given it up. */
@@ -138,7 +140,12 @@ final class ChangeRequest {
     /** For the node that does it in this one's stead, which tells it in the audit log. */
     String[] headers() {
         return new String[] {
-            Caller.FOR_HEADER, ascii(request.address()), Caller.USER_HEADER, ascii(request.user())
+            Caller.FOR_HEADER,
+            ascii(request.address()),
+            Caller.USER_HEADER,
+            ascii(request.user()),
+            Caller.TOKEN_HEADER,
+            ascii(request.token())
         };
     }
 

@@ -71,7 +71,7 @@ final class Changes {
         return response;
     }
 
-    /** Whether the answer is there; one that was too long is made anew. */
+    /** Whether the answer is there; one that was too long or secret is made anew. */
     private static boolean isKept(DoneRequest before) {
         return before.status() == 204 || !before.answer().isEmpty();
     }
@@ -98,7 +98,7 @@ final class Changes {
             return;
         }
         String body = new String(response.body(), StandardCharsets.UTF_8);
-        String kept = body.length() <= Limits.ANSWER_MAX ? body : "";
+        String kept = body.length() <= Limits.ANSWER_MAX && !response.isSecret() ? body : "";
         try {
             control.submitPlain(new Command.ConcludeRequest(asked, response.status(), kept));
         } catch (ApiException e) {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Requests that read: status, nodes, placement groups. They answer without a leader too. */
 final class ClusterHandlers {
@@ -108,7 +109,10 @@ final class ClusterHandlers {
                 groups,
                 views.volumes(),
                 views.space(),
-                views.warnings(System.currentTimeMillis()),
+                Stream.concat(
+                                views.warnings(System.currentTimeMillis()).stream(),
+                                local.warnings().stream())
+                        .toList(),
                 state.jobs().open().map(job -> JobHandlers.view(state, job)).toList(),
                 LinkViews.view(LinkViews.lost(answers.values())));
     }

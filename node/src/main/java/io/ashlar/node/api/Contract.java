@@ -17,6 +17,9 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 public final class Contract {
     private static final String RESOURCE = "openapi.yaml";
 
+    /** The role of the operations that take a join token. */
+    static final String JOIN_ROLE = "join";
+
     private Contract() {}
 
     private static final class Holder {
@@ -39,6 +42,16 @@ public final class Contract {
                 .filter(parameter -> parameter.path("in").asString("").equals("query"))
                 .map(parameter -> parameter.path("name").asString())
                 .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The least role that may use an operation; admin if the contract names none. */
+    static String roleOf(String method, String path) {
+        return document()
+                .path("paths")
+                .path(path)
+                .path(method.toLowerCase(Locale.ROOT))
+                .path("x-ashlar-role")
+                .asString("admin");
     }
 
     static boolean takesBody(String method, String path) {

@@ -5,6 +5,7 @@ import io.ashlar.api.PlainHttp;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.security.PeerTls;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -22,8 +23,18 @@ import java.util.concurrent.Executors;
 public final class HttpPeers implements Peers, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final HttpClient client =
-            PlainHttp.client(TIMEOUT).executor(Executors.newVirtualThreadPerTaskExecutor()).build();
+    private final String scheme;
+    private final HttpClient client;
+
+    /** In a secure cluster this node's certificate authenticates its requests. */
+    public HttpPeers(Optional<PeerTls> tls) {
+        HttpClient.Builder builder = PlainHttp.client(TIMEOUT);
+        tls.ifPresent(peer ->
+                builder.sslContext(
+                        peer.trust().withServersIn(peer.membership()).context(peer.keys())));
+        scheme = tls.isPresent() ? "https://" : "http://";
+        client = builder.executor(Executors.newVirtualThreadPerTaskExecutor()).build();
+    }
 
     @Override
     public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
@@ -51,7 +62,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
 
     private <T> void get(NodeRecord node, String path, Class<T> type, Map<NodeId, T> answers) {
         HttpRequest request =
-                HttpRequest.newBuilder(URI.create("http://" + node.addresses().api() + path))
+                HttpRequest.newBuilder(URI.create(scheme + node.addresses().api() + path))
                         .timeout(TIMEOUT)
                         .build();
         try {
@@ -69,7 +80,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
     @Override
     public ApiResponse post(NodeRecord node, String path, Object body, Duration timeout) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create("http://" + node.addresses().api() + path))
+                HttpRequest.newBuilder(URI.create(scheme + node.addresses().api() + path))
                         .timeout(timeout)
                         .header("Content-Type", "application/json")
                         .POST(

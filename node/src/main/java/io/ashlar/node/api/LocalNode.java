@@ -80,6 +80,9 @@ public interface LocalNode {
     /** How its devices fill, by the samples that it keeps. */
     Growth growth();
 
+    /** Problems of this node's configuration, for {@code status}. */
+    List<String> warnings();
+
     /** Metrics in Prometheus' text format. */
     String metrics();
 }

@@ -82,6 +82,13 @@ final class NodeHandlers {
      */
     void remove(String text) {
         ControlState state = control.current();
+        for (NodeId joined : state.access().nodeKeys().keySet()) {
+            if (text.equals(Integer.toString(joined.value()))
+                    && !state.nodes().containsKey(joined)) {
+                control.submit(new Command.RemoveNode(joined)); // it never started
+                return;
+            }
+        }
         NodeId node = ClusterHandlers.named(state, text).id();
         NodeSchemas.Node view = cluster.node(text);
         if (view.replicas() + view.planned() + view.volumes() == 0) {

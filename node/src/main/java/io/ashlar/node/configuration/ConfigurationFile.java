@@ -176,7 +176,8 @@ public final class ConfigurationFile {
                         "deviceQueue",
                         "auto, none or deadline",
                         ConfigurationFile::queuePolicy,
-                        QueuePolicy.AUTO));
+                        QueuePolicy.AUTO),
+                Security.Tls.read(top, path(file)));
     }
 
     private static QueuePolicy queuePolicy(String text) {

@@ -26,6 +26,7 @@ import java.util.UUID;
  * @param log where and how much is logged
  * @param limits of memory and space
  * @param deviceQueue in which order requests go to the disks
+ * @param security whether nodes and the API authenticate
  */
 public record NodeConfiguration(
         Path file,
@@ -41,7 +42,8 @@ public record NodeConfiguration(
         FirstPool pool,
         Log log,
         Limits limits,
-        QueuePolicy deviceQueue) {
+        QueuePolicy deviceQueue,
+        Security security) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.

@@ -43,6 +43,10 @@ final class Section {
         return value != null && !value.isNull();
     }
 
+    boolean isText(String key, String text) {
+        return has(key) && text.equals(node.path(key).stringValue(null));
+    }
+
     private JsonNode required(String key, String form) {
         known.add(key);
         JsonNode value = node.get(key);

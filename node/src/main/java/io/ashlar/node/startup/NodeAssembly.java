@@ -29,6 +29,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.AdminApi;
+import io.ashlar.node.api.ApiSecurity;
 import io.ashlar.node.api.ApiServer;
 import io.ashlar.node.api.Growth;
 import io.ashlar.node.api.HttpPeers;
@@ -51,6 +52,7 @@ import io.ashlar.replication.transport.EventLoopShard;
 import io.ashlar.replication.transport.PeerAddresses;
 import io.ashlar.replication.transport.Shards;
 import io.ashlar.replication.transport.TcpTransport;
+import io.ashlar.security.NodeCredentials;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
@@ -161,11 +163,17 @@ public final class NodeAssembly implements AutoCloseable {
         LOG.info("{} starts in cluster {}", self, configuration.cluster());
 
         KeyRing keys = opened("keys", KeyRing.open(configuration.keyFile()));
-        MetadataServer server = opened("control plane", startMetadata(bootId));
+        Optional<NodeSecurity> security =
+                NodeSecurity.open(configuration).map(part -> opened("security", part));
+        MetadataServer server =
+                opened(
+                        "control plane",
+                        startMetadata(bootId, security.map(NodeSecurity::credentials)));
         if (configuration.voters().stream().noneMatch(v -> v.node().equals(configuration.node()))) {
             server.follow();
         }
         MetadataClient metadata = server.client();
+        security.ifPresent(part -> part.start(metadata));
 
         // Half of the cores: RocksDB needs as much for what these loops give it.
         int cores = Runtime.getRuntime().availableProcessors();
@@ -188,7 +196,8 @@ public final class NodeAssembly implements AutoCloseable {
                                 addresses(metadata),
                                 random,
                                 EventLoopShard::haltOnBug,
-                                () -> devices.pendingBytes() > MemoryShares.heapShare()));
+                                () -> devices.pendingBytes() > MemoryShares.heapShare(),
+                                security.map(part -> part.transport(metadata))));
         ReplicationNode groups =
                 new ReplicationNode(
                         clock,
@@ -325,8 +334,10 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.limits().deviceNearlyFullPercent(),
                         usage,
                         metrics,
-                        new ImportHost(volumes.service(), clock, controlShard, groups::hostsWait)),
+                        new ImportHost(volumes.service(), clock, controlShard, groups::hostsWait),
+                        NodeSecurity.warnings(configuration)),
                 metadata,
+                security.map(part -> part.api(metadata)),
                 descriptors.apiConnections());
         opened(
                 "farewell",
@@ -396,7 +407,7 @@ public final class NodeAssembly implements AutoCloseable {
         Runtime.getRuntime().halt(OperatorException.EXIT_START);
     }
 
-    private MetadataServer startMetadata(UUID bootId) {
+    private MetadataServer startMetadata(UUID bootId, Optional<NodeCredentials> credentials) {
         Path directory = configuration.metadataDirectory().resolve("raft");
         List<Voter> voters = new ArrayList<>();
         for (NodeConfiguration.Voter voter : configuration.voters()) {
@@ -414,7 +425,8 @@ public final class NodeAssembly implements AutoCloseable {
                             configuration.bootstrap(),
                             bootId,
                             MetadataConfig.Timing.DEFAULT,
-                            reason -> halt("the control plane has stopped: " + reason)));
+                            reason -> halt("the control plane has stopped: " + reason),
+                            credentials));
         } catch (io.ashlar.metadata.engine.EngineException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -447,9 +459,13 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    private void startApi(LocalNode local, MetadataClient metadata, int connectionsMax) {
-        HttpPeers peers = opened("peer interface", new HttpPeers());
-        AdminApi api = new AdminApi(metadata, local, peers, random);
+    private void startApi(
+            LocalNode local,
+            MetadataClient metadata,
+            Optional<ApiSecurity> security,
+            int connectionsMax) {
+        HttpPeers peers = opened("peer interface", new HttpPeers(security.map(ApiSecurity::tls)));
+        AdminApi api = new AdminApi(metadata, local, peers, random, security);
         opened(
                 "interface",
                 ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
@@ -547,7 +563,8 @@ public final class NodeAssembly implements AutoCloseable {
             int nearlyFullPercent,
             UsageRecorder usage,
             Metrics registry,
-            ImportWriter importWriter)
+            ImportWriter importWriter,
+            List<String> warnings)
             implements LocalNode {
         @Override
         public List<LocalDevice> devices() {

@@ -2,6 +2,7 @@
 # records of the *Schemas, the one in cli against the verbs of the ashlar command.
 #
 # x-ashlar-verbs names the verbs that use an operation; none use what is for programs alone.
+# x-ashlar-role is the least role that may use it on a secure cluster; the node enforces this field.
 openapi: 3.1.0
 info:
   title: Ashlar
@@ -12,13 +13,14 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.1.0
+  version: 1.2.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
 servers:
   - url: http://127.0.0.1:7480
     description: A node of a development cluster
+security: [{token: []}]
 tags:
   - {name: cluster, description: Cluster}
   - {name: nodes, description: Nodes and devices}
@@ -28,6 +30,7 @@ tags:
   - {name: snapshots, description: Snapshots and clones}
   - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
+  - {name: access, description: Tokens and joining}
 
 paths:
   /v1/openapi.json:
@@ -37,6 +40,7 @@ paths:
       summary: This document.
       description: >-
         `info.version` increases when something is added.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [api]
       responses:
         '200':
@@ -50,6 +54,7 @@ paths:
       description: >-
         Served from this node's own view; `inTouch` says whether it is in contact with a leader.
         `warnings` lists problems that need an operator's attention.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [status]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
@@ -59,6 +64,7 @@ paths:
       operationId: showLocal
       tags: [nodes]
       summary: This node's own status. For use by other nodes.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: The responding node, content: {application/json: {schema: {$ref: '#/components/schemas/Local'}}}}
@@ -73,6 +79,7 @@ paths:
         full. `filling` estimates when that happens at the current growth rate. Nodes keep one
         sample per minute at first, and later one per hour, for three weeks; a forecast needs at
         least ten samples.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [capacity]
       parameters: [{name: lose, in: query, description: A node whose loss to simulate, schema: {type: integer}}]
       responses:
@@ -83,6 +90,7 @@ paths:
       operationId: showLocalCapacity
       tags: [nodes]
       summary: Usage and growth of this node's devices. For use by other nodes.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: This node's capacity, content: {application/json: {schema: {$ref: '#/components/schemas/LocalCapacity'}}}}
@@ -96,9 +104,10 @@ paths:
         order.
       description: >-
         The cluster keeps 4096 entries. Each node's log has that node's older entries, and refused
-        requests. There are no user accounts: `user` is the value of the caller's `Ashlar-User`
+        requests. `token` names the caller's token, `user` is what it claimed in its `Ashlar-User`
         header, and `address` is the source of the request, or `cluster` for a volume that expired
         from the trash.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [audit]
       parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 4096}}]
       responses:
@@ -109,6 +118,7 @@ paths:
       operationId: showMetrics
       tags: [nodes]
       summary: Metrics in Prometheus' text format.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: Samples, content: {text/plain: {schema: {type: string}}}}
@@ -119,6 +129,7 @@ paths:
       operationId: listNodes
       tags: [nodes]
       summary: All nodes, ordered by id.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [node list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -130,6 +141,7 @@ paths:
       operationId: showNode
       tags: [nodes]
       summary: One node.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [node show]
       responses:
         '200': {description: The node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
@@ -143,6 +155,7 @@ paths:
         Refused (`in_use`) while the node holds placement groups, owns volumes, or is running. Also
         refused if no node can take over its vote. Its directories must be emptied before it can
         rejoin.
+      x-ashlar-role: admin
       x-ashlar-verbs: [node remove]
       responses:
         '204': {description: The node is removed}
@@ -158,6 +171,7 @@ paths:
         `CORDONED`: nothing new is placed on the node. `DRAINING`: the same, and a job moves its
         replicas, primaries and volumes to other nodes. `ACTIVE` ends either state, and cancels the
         job.
+      x-ashlar-role: admin
       x-ashlar-verbs: [node cordon, node drain, node uncordon]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeState'}}}}
       responses:
@@ -173,6 +187,7 @@ paths:
       description: >-
         The replacement takes over replica for replica, where the failure domains permit. Setting
         the node's state cancels the replacement.
+      x-ashlar-role: admin
       x-ashlar-verbs: [node replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceNode'}}}}
       responses:
@@ -189,6 +204,7 @@ paths:
         `weight` is the node's share of the replicas, relative to other nodes' weights; 0, the
         initial value, means the capacity of its devices in GiB. An empty `failureDomain` means the
         one in the node's configuration. As few replicas as possible then move.
+      x-ashlar-role: admin
       x-ashlar-verbs: [node set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeSettings'}}}}
       responses:
@@ -206,6 +222,7 @@ paths:
       description: >-
         The contents of its directory are moved to the subdirectory `aside-DEVICE`. Unless forced,
         this is refused if the device holds the only up-to-date replica of a placement group.
+      x-ashlar-role: admin
       x-ashlar-verbs: [device replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceDevice'}}}}
       responses:
@@ -218,6 +235,7 @@ paths:
       operationId: listPools
       tags: [pools]
       summary: All pools.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [pool list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -230,6 +248,7 @@ paths:
       summary: Create a pool with its placement groups.
       description: >-
         Only `compression` can be changed later.
+      x-ashlar-role: admin
       x-ashlar-verbs: [pool create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreatePool'}}}}
       responses:
@@ -241,6 +260,7 @@ paths:
       operationId: showPool
       tags: [pools]
       summary: One pool.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [pool show]
       responses:
         '200': {description: The pool, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
@@ -252,6 +272,7 @@ paths:
       summary: Delete a pool that has no volumes, including those in the trash.
       description: >-
         409 names the first volume in the pool. The last pool cannot be deleted.
+      x-ashlar-role: admin
       x-ashlar-verbs: [pool delete]
       responses:
         '204': {description: Deleted}
@@ -265,6 +286,7 @@ paths:
       summary: Set a pool's compression for future writes.
       description: >-
         Existing data is not rewritten, and stays readable. Encrypted volumes do not compress.
+      x-ashlar-role: admin
       x-ashlar-verbs: [pool set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PoolSettings'}}}}
       responses:
@@ -277,6 +299,7 @@ paths:
       operationId: limitPool
       tags: [pools]
       summary: Set QoS limits that all volumes of a pool share.
+      x-ashlar-role: operator
       x-ashlar-verbs: [pool qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
       responses:
@@ -287,6 +310,7 @@ paths:
       operationId: freePool
       tags: [pools]
       summary: Remove a pool's QoS limits.
+      x-ashlar-role: operator
       x-ashlar-verbs: [pool qos]
       responses:
         '204': {description: The limits are removed}
@@ -296,6 +320,7 @@ paths:
       operationId: listPlacementGroups
       tags: [pools]
       summary: All placement groups with their members and health.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -313,6 +338,7 @@ paths:
       summary: Digests of this node's replica of a group's chunks, for comparing replicas.
       description: >-
         Chunks that read as zeros are omitted. Intended for a group without writes in flight.
+      x-ashlar-role: operator
       x-ashlar-verbs: []
       responses:
         '200': {description: A page of digests, content: {application/json: {schema: {$ref: '#/components/schemas/Digests'}}}}
@@ -327,6 +353,7 @@ paths:
         Counters start when a node starts. `unrecoverable` lists volume ranges without an intact
         replica. `scrubbed` gives, for each group, the seconds since its last light and deep scrub
         ended, as far as its primary's process knows.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [scrub status]
       responses:
         '200': {description: Scrubs by node, content: {application/json: {schema: {$ref: '#/components/schemas/ScrubState'}}}}
@@ -339,6 +366,7 @@ paths:
       description: >-
         Jobs are part of the replicated state, so they survive any node's failure. The last 256
         ended jobs are kept.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [job list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -354,6 +382,7 @@ paths:
         it shares with underlying snapshots. `MOVE_POOL` moves a volume to another pool; its total
         grows with each round of copying. Refused (`exists`) while an equivalent job is open.
         Rebuilds and rebalances also start automatically, according to the cluster's settings.
+      x-ashlar-role: operator
       x-ashlar-verbs: [rebalance, scrub start, node rebuild, volume flatten, volume move-pool]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/StartJob'}}}}
       responses:
@@ -368,6 +397,7 @@ paths:
       description: >-
         Progress is `done` of `total` `unit`s; the total may grow. Times are from the clocks of the
         nodes in `startedBy` and `endedBy`.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [job show]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -382,6 +412,7 @@ paths:
       description: >-
         Copies in progress complete, and a scrub stops at the next range. Refused (`stale`) if the
         job has ended.
+      x-ashlar-role: operator
       x-ashlar-verbs: [job pause]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -393,6 +424,7 @@ paths:
       operationId: resumeJob
       tags: [jobs]
       summary: Resume a paused job.
+      x-ashlar-role: operator
       x-ashlar-verbs: [job resume]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -408,6 +440,7 @@ paths:
         Cancelling a drain makes its node active again. A cancelled rebuild does not restart
         automatically for the same process of the node, nor a cancelled rebalance while nodes and
         pools are unchanged.
+      x-ashlar-role: operator
       x-ashlar-verbs: [job cancel]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -418,6 +451,7 @@ paths:
       operationId: showSettings
       tags: [cluster]
       summary: Cluster-wide settings.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [cluster show, volume delete]
       responses:
         '200': {description: All settings, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
@@ -431,6 +465,7 @@ paths:
         By default `awaySeconds` is 600, `movesPerNode` 8, `rebalance` true, `trashSeconds` a week,
         and `explicitAlua` false. A node copies to others at `copyBytesPerSecondMin` (2 MiB) while
         it is busy with host I/O, and otherwise at up to `copyBytesPerSecondMax` (4 GiB).
+      x-ashlar-role: admin
       x-ashlar-verbs: [cluster set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
       responses:
@@ -442,6 +477,7 @@ paths:
       operationId: listVolumes
       tags: [volumes]
       summary: All volumes, except those in the trash.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [volume list]
       parameters: [{name: label, in: query, description: 'Filter by labels: KEY or KEY=VALUE, separated by commas', schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -454,6 +490,7 @@ paths:
       summary: Create a volume.
       description: >-
         An encrypted volume needs a cluster key on all nodes.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateVolume'}}}}
       responses:
@@ -468,6 +505,7 @@ paths:
       description: >-
         `refused` counts from the start of the responding nodes. `reservations` is present if a host
         has ever registered.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [volume show, volume export, volume import, volume delete]
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
@@ -484,6 +522,7 @@ paths:
         `holds_data`, `too_much` to scan, or `written` meanwhile), or unconditionally with
         `discardData`. It keeps its size if the client closes its connection before the change is
         submitted (`client_gone`).
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume resize]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ResizeVolume'}}}}
       responses:
@@ -497,6 +536,7 @@ paths:
       description: >-
         Its mappings are removed, and its data is kept. If the trash is disabled, the volume is also
         deleted immediately. Refused while it has protected snapshots.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume delete]
       responses:
         '204': {description: Deleted}
@@ -511,6 +551,7 @@ paths:
       description: >-
         From the response on, all acknowledged writes, past and future, are on stable storage. The
         volume cannot return to `replicated`, because hosts would not know that they must flush.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeSettings'}}}}
       responses:
@@ -523,6 +564,7 @@ paths:
       operationId: renameVolume
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume rename]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RenameVolume'}}}}
       responses:
@@ -537,6 +579,7 @@ paths:
       summary: Set and remove a volume's labels.
       description: >-
         A volume can have at most 32 labels.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume label]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LabelVolume'}}}}
       responses:
@@ -551,6 +594,7 @@ paths:
         Deleting a volume frees its name, so several may have the same name here. Each keeps the
         retention time that was set when it was deleted; the Raft leader measures it independently
         of wall clocks.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [volume trash]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -563,6 +607,7 @@ paths:
       operationId: purgeVolume
       tags: [volumes]
       summary: Permanently delete a volume in the trash.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume purge]
       responses:
         '204': {description: Deleted}
@@ -578,6 +623,7 @@ paths:
         Its mappings (to any host, to hosts or to groups) are restored with the same LUN, where that
         is free. Other mappings must be recreated; so must all of them, if there were more than
         1024.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume restore]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RestoreVolume'}}}}
       responses:
@@ -592,6 +638,7 @@ paths:
       summary: Remove all registrations and the reservation, regardless of the holder.
       description: >-
         Registrants get a unit attention (2A/03).
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume clear-reservations]
       responses:
         '204': {description: The reservations are cleared}
@@ -606,6 +653,7 @@ paths:
       description: >-
         The volume's `writeProtectedBy` names the initiator port that set it (SWP in the SCSI
         control mode page). All hosts get a unit attention (2A/01).
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume clear-protection]
       responses:
         '204': {description: Hosts can write}
@@ -619,6 +667,7 @@ paths:
       summary: Map a volume to every host, known or not.
       description: >-
         It must not be mapped to any individual host.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -629,6 +678,7 @@ paths:
       operationId: unmapVolumeFromEveryHost
       tags: [hosts]
       summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: No host sees the volume}
@@ -645,6 +695,7 @@ paths:
         `already_owner`, `move_in_progress`, `not_active` (cordoned), `node_silent`, `not_ready`,
         `not_drained`, `rejected`, `given_up`, `overtaken`. In every case the volume still has an
         owner that serves it.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume move]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MoveVolume'}}}}
       responses:
@@ -660,6 +711,7 @@ paths:
         snapshots and clones. No data is read.
       description: >-
         Where there has never been a snapshot, chunks count in full.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [volume show]
       parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
@@ -677,6 +729,7 @@ paths:
         `began`, and the placement groups' `confirmations`; `ingressSwitches` are hosts' path
         switches. A node keeps the last 16 of each kind per volume, and 1024 in total, in memory;
         its log keeps them longer. The former owner's steps appear late by one message delay.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [volume fence-proof]
       responses:
         '200': {description: 'Certificates, oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
@@ -687,6 +740,7 @@ paths:
       operationId: showLocalFenceProof
       tags: [volumes]
       summary: This node's own fence certificates. For use by other nodes.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: 'Certificates, oldest first', content: {application/json: {schema: {$ref: '#/components/schemas/FenceProof'}}}}
@@ -700,6 +754,7 @@ paths:
       summary: Set a volume's QoS limits.
       description: >-
         Omitted values are unlimited. The limits take effect immediately.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
       responses:
@@ -710,6 +765,7 @@ paths:
       operationId: freeVolume
       tags: [volumes]
       summary: Remove a volume's QoS limits.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume qos]
       responses:
         '204': {description: The limits are removed}
@@ -724,6 +780,7 @@ paths:
       description: >-
         Responds at the end of the measurement interval. `others` are flushes, trims and reservation
         changes. A command counts once, regardless of its length; refused commands do not count.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeActivity'}}}}
@@ -734,6 +791,7 @@ paths:
       operationId: listStatistics
       tags: [volumes]
       summary: Current I/O statistics of all volumes, and of the nodes as their owners.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [top]
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
@@ -743,6 +801,7 @@ paths:
       operationId: showLocalStatistics
       tags: [volumes]
       summary: This process's I/O counters as an owner. For use by other nodes.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       responses:
         '200': {description: Counters since the process started, content: {application/json: {schema: {$ref: '#/components/schemas/OwnerCounts'}}}}
@@ -753,6 +812,7 @@ paths:
       operationId: listSnapshots
       tags: [snapshots]
       summary: Snapshots of all volumes, oldest first for each volume.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [snapshot list, volume import]
       parameters: [{name: volume, in: query, description: Only this volume's snapshots, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -767,6 +827,7 @@ paths:
         If the snapshots contain a write, they contain every write to any of the volumes that was
         acknowledged before it was sent. Hosts see a short pause and no error. After
         `unknown_outcome`, check whether the snapshots exist.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot create, volume export]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateSnapshot'}}}}
       responses:
@@ -777,6 +838,7 @@ paths:
       operationId: listSchedules
       tags: [snapshots]
       summary: Snapshot schedules.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [snapshot schedule list, snapshot schedule set]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -794,6 +856,7 @@ paths:
         keeps the newest `keep` of them; snapshots that are renamed or protected, or have clones,
         are not deleted. After a period without a leader, only the most recent missed snapshot is
         taken. With `dryRun`, `surplus` shows how many a smaller `keep` would delete.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot schedule set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetSchedule'}}}}
       responses:
@@ -804,6 +867,7 @@ paths:
       operationId: deleteSchedule
       tags: [snapshots]
       summary: Delete a schedule; its snapshots are kept.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot schedule delete]
       responses:
         '204': {description: Deleted}
@@ -814,6 +878,7 @@ paths:
       operationId: showSnapshot
       tags: [snapshots]
       summary: One snapshot.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [snapshot show, volume export]
       responses:
         '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
@@ -823,6 +888,7 @@ paths:
       operationId: changeSnapshot
       tags: [snapshots]
       summary: Rename, protect or unprotect a snapshot.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot rename, snapshot protect, snapshot unprotect]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ChangeSnapshot'}}}}
       responses:
@@ -836,6 +902,7 @@ paths:
       description: >-
         Refused (`in_use`) if it is protected or a clone depends on it. Its space is reclaimed in
         the background.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot delete, volume export]
       responses:
         '204': {description: Deleted}
@@ -848,6 +915,7 @@ paths:
       summary: >-
         The extents in which a snapshot may differ from another, or its allocated extents. No data
         is read, so the result may include unchanged extents, but never omits a changed one.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [snapshot diff, volume export]
       parameters:
         - {name: from, in: query, description: 'The base to compare with: a snapshot of the volume, or VOLUME@SNAPSHOT of a volume that shares data with it. All allocated extents if absent', schema: {type: string}}
@@ -866,6 +934,7 @@ paths:
         frees. No data is read.
       description: >-
         In a volume's first layer, all blocks that a chunk may have are counted.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [snapshot show]
       parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
@@ -877,6 +946,7 @@ paths:
       operationId: readSnapshot
       tags: [snapshots]
       summary: Read a range of a snapshot's data. The range is truncated at the end of the volume.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume export]
       parameters:
         - {name: offset, in: query, description: 'In bytes, a multiple of 4096; 0 if absent', schema: {type: integer, format: int64, minimum: 0}}
@@ -898,6 +968,7 @@ paths:
       summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot.
       description: >-
         Hosts are not notified: unmount the volume first.
+      x-ashlar-role: operator
       x-ashlar-verbs: [snapshot rollback]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RollBack'}}}}
       responses:
@@ -916,6 +987,7 @@ paths:
         After a rollback, the newest snapshot is the one that the volume was rolled back to, not the
         one with its previous contents. Refused (`cannot_tell`, 409) if that is unknown, for example
         after a host has formatted the volume; then choose a snapshot explicitly.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume rewind]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}}
       responses:
@@ -928,6 +1000,7 @@ paths:
       operationId: cloneVolume
       tags: [snapshots]
       summary: Create a volume as a clone of a snapshot.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CloneVolume'}}}}
       responses:
@@ -945,6 +1018,7 @@ paths:
         import ends. Repeat the request with resume until the import is ready.
       description: >-
         docs/export-format.md describes the stream.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BeginImport'}}}}
       responses:
@@ -957,6 +1031,7 @@ paths:
       summary: >-
         Cancel an import. The volume reverts to its previous contents, or is deleted if it was
         created for the import.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume import]
       responses:
         '204': {description: The import is undone}
@@ -967,6 +1042,7 @@ paths:
       operationId: writeImport
       tags: [snapshots]
       summary: Write an extent of the stream, or zeros if there is no body. Safe to retry.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume import]
       parameters:
         - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
@@ -984,6 +1060,7 @@ paths:
       tags: [snapshots]
       summary: >-
         Record the position up to which the stream is written, so that the import can be resumed.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume import]
       parameters:
         - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
@@ -1000,6 +1077,7 @@ paths:
       summary: Finish an import whose stream was complete and valid. Its data becomes visible.
       description: >-
         Takes a snapshot if `snapshot` and `id` are given.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/FinishImport'}}}}
       responses:
@@ -1011,6 +1089,7 @@ paths:
       operationId: listHosts
       tags: [hosts]
       summary: All hosts and their mappings.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [host list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1021,6 +1100,7 @@ paths:
       operationId: createHost
       tags: [hosts]
       summary: Create a host.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHost'}}}}
       responses:
@@ -1032,6 +1112,7 @@ paths:
       operationId: showHost
       tags: [hosts]
       summary: One host and its mappings.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [host show]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1041,6 +1122,7 @@ paths:
       operationId: deleteHost
       tags: [hosts]
       summary: Delete a host that has no mappings, and its secrets.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host delete]
       responses:
         '204': {description: The node is removed}
@@ -1056,6 +1138,7 @@ paths:
         Secrets are 12 to 128 printable ASCII characters without spaces, and the two must differ.
         They are never returned or logged. They apply to new logins; established sessions are not
         affected.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host chap]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostChap'}}}}
       responses:
@@ -1066,6 +1149,7 @@ paths:
       operationId: removeChap
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host chap]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1082,6 +1166,7 @@ paths:
       description: >-
         With this NQN the host sees the volumes that are mapped to it. A host can have up to 16
         NQNs.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1091,6 +1176,7 @@ paths:
       operationId: removeNqn
       tags: [hosts]
       summary: Remove an NQN; its connections are closed.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1100,6 +1186,7 @@ paths:
       operationId: listKeys
       tags: [keys]
       summary: Cluster keys, newest last, with the nodes that have them and what they encrypt.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [key list]
       responses:
         '200': {description: Cluster keys, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Key'}}}}}
@@ -1114,6 +1201,7 @@ paths:
         have.
       description: >-
         `key_missing` names a node that lacks it.
+      x-ashlar-role: admin
       x-ashlar-verbs: [key rotate]
       responses:
         '200': {description: What was re-encrypted, content: {application/json: {schema: {$ref: '#/components/schemas/KeysRotated'}}}}
@@ -1125,6 +1213,7 @@ paths:
       summary: >-
         Generate a key for an encrypted stream, returned in clear text and wrapped for the stream's
         header. The cluster keeps neither.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume export]
       responses:
         '201': {description: The key, content: {application/json: {schema: {$ref: '#/components/schemas/StreamKey'}}}}
@@ -1137,6 +1226,7 @@ paths:
         Unwrap the key of an encrypted stream. The node must have the cluster key that wrapped it.
       description: >-
         Fails with `key_missing` if it does not.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume export, volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/OpenStreamKey'}}}}
       responses:
@@ -1147,6 +1237,7 @@ paths:
       operationId: listMappings
       tags: [hosts]
       summary: All mappings of volumes to hosts.
+      x-ashlar-role: viewer
       x-ashlar-verbs: []
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1159,6 +1250,7 @@ paths:
       operationId: mapVolume
       tags: [hosts]
       summary: Map a volume to a host.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1171,6 +1263,7 @@ paths:
       summary: Unmap a volume from a host.
       description: >-
         A mapping that comes from a group must be removed from the group instead.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: The volume is unmapped from the host}
@@ -1181,6 +1274,7 @@ paths:
       operationId: listHostGroups
       tags: [hosts]
       summary: All host groups.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [host-group list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1193,6 +1287,7 @@ paths:
       summary: Create a host group.
       description: >-
         All hosts of a group see its volumes under the same LUNs.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host-group create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHostGroup'}}}}
       responses:
@@ -1204,6 +1299,7 @@ paths:
       operationId: showHostGroup
       tags: [hosts]
       summary: One host group.
+      x-ashlar-role: viewer
       x-ashlar-verbs: [host-group show]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
@@ -1213,6 +1309,7 @@ paths:
       operationId: deleteHostGroup
       tags: [hosts]
       summary: Delete a group that has no mappings; its hosts are kept.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host-group delete]
       responses:
         '204': {description: The node is removed}
@@ -1227,6 +1324,7 @@ paths:
       description: >-
         Refused if the host already uses one of the group's LUNs, or has another mapping of one of
         its volumes. A group can have at most 256 hosts.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host-group add]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
@@ -1236,6 +1334,7 @@ paths:
       operationId: leaveHostGroup
       tags: [hosts]
       summary: Remove a host from a group.
+      x-ashlar-role: operator
       x-ashlar-verbs: [host-group remove]
       responses:
         '204': {description: The host is removed from the group}
@@ -1247,6 +1346,7 @@ paths:
       operationId: mapVolumeToGroup
       tags: [hosts]
       summary: Map a volume to all hosts of a group.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1257,12 +1357,88 @@ paths:
       operationId: unmapVolumeFromGroup
       tags: [hosts]
       summary: Unmap a volume from a group.
+      x-ashlar-role: operator
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: The group's hosts no longer see the volume through the group}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/tokens:
+    get:
+      operationId: listTokens
+      tags: [access]
+      summary: API tokens, without their secrets.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [token list]
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: Tokens, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Token'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: createToken
+      tags: [access]
+      summary: Create an API token.
+      description: >-
+        The cluster stores only the secret's hash, so a repeat with the same `Idempotency-Key` cannot
+        return the secret, and fails with `done_before`.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [token create]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateToken'}}}}
+      responses:
+        '201': {description: The token with its secret, content: {application/json: {schema: {$ref: '#/components/schemas/NewToken'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/tokens/{token}:
+    parameters: [{name: token, in: path, required: true, description: Name of the token, schema: {type: string}}]
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: revokeToken
+      tags: [access]
+      summary: Revoke an API token.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [token revoke]
+      responses:
+        '204': {description: Revoked}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/join-tokens:
+    post:
+      operationId: createJoinToken
+      tags: [access]
+      summary: Create a token with which one node can join.
+      description: >-
+        Only the node that issued the token accepts it, until that node restarts. Needs no leader.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [node token]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateJoinToken'}}}}
+      responses:
+        '201': {description: The token, content: {application/json: {schema: {$ref: '#/components/schemas/NewJoinToken'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/join:
+    get:
+      operationId: showJoinOutline
+      tags: [access]
+      summary: What a node needs to choose its id. Does not use up the join token.
+      x-ashlar-role: join
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The cluster's nodes, content: {application/json: {schema: {$ref: '#/components/schemas/JoinOutline'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: join
+      tags: [access]
+      summary: Exchange a join token for a node's credentials.
+      description: >-
+        For `ashlar node join` and `ashlar node enroll`. A request that fails does not use up the token.
+      x-ashlar-role: join
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Join'}}}}
+      responses:
+        '200': {description: The credentials, content: {application/json: {schema: {$ref: '#/components/schemas/Joined'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+
 components:
+  securitySchemes:
+    token: {type: http, scheme: bearer, description: An API token or a join token; an open cluster needs none}
   parameters:
     IdempotencyKey:
       name: Idempotency-Key
@@ -1387,6 +1563,7 @@ components:
         node: {type: integer, description: The node that received the request}
         action: {type: string, description: Method and path}
         detail: {type: [string, 'null'], description: 'Query and body, without secrets'}
+        token: {type: [string, 'null'], description: Name of the token that authenticated the request}
     Health:
       type: string
       enum: [HEALTHY, DEGRADED, UNAVAILABLE]
@@ -1521,6 +1698,71 @@ components:
         nodes: {type: array, items: {type: integer}, description: Responding nodes that have the key}
         volumes: {type: integer, description: Volumes whose keys it encrypts}
         hosts: {type: integer, description: Hosts whose secrets it encrypts}
+    Token:
+      type: object
+      required: [name, role, created]
+      properties:
+        name: {type: string}
+        role: {type: string, enum: [admin, operator, viewer]}
+        created: {type: string, format: date-time}
+        expires: {type: [string, 'null'], format: date-time}
+    CreateToken:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: [string, 'null'], description: Required. Shown in the audit log}
+        role: {type: [string, 'null'], description: 'Required: admin, operator or viewer'}
+        lifetimeSeconds: {type: [integer, 'null'], format: int64, description: The token does not expire if absent}
+    NewToken:
+      type: object
+      required: [token, secret, caFingerprint]
+      properties:
+        token: {$ref: '#/components/schemas/Token'}
+        secret: {type: string, description: 'For the header `Authorization: Bearer SECRET`'}
+        caFingerprint: {type: string, description: SHA-256 of the cluster's CA certificate}
+    CreateJoinToken:
+      type: object
+      additionalProperties: false
+      properties:
+        lifetimeSeconds: {type: [integer, 'null'], format: int64, description: 'Up to 7 days; an hour if absent'}
+    NewJoinToken:
+      type: object
+      required: [secret, expires]
+      properties:
+        secret: {type: string, description: "Includes the issuing node's address and the CA's fingerprint"}
+        expires: {type: string, format: date-time}
+    RaftMember:
+      type: object
+      required: [node, raft, voter]
+      properties:
+        node: {type: integer}
+        raft: {type: string, description: Its Raft address}
+        voter: {type: boolean}
+    JoinOutline:
+      type: object
+      required: [cluster, founded, configuredVoters, nodes, highestId]
+      properties:
+        cluster: {type: string, format: uuid}
+        founded: {type: boolean, description: Whether all first voters have registered}
+        configuredVoters: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: From this node's configuration}
+        nodes: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: The registered nodes}
+        highestId: {type: integer, description: Of the nodes that have registered or joined}
+    Join:
+      type: object
+      additionalProperties: false
+      properties:
+        node: {type: [integer, 'null'], description: Required}
+        address: {type: [string, 'null'], description: Required. IP address of the node's API}
+        publicKey: {type: [string, 'null'], description: 'Required. An EC key, in PEM'}
+        replace: {type: [boolean, 'null'], description: 'Accept an id that is in use, and revoke its former key'}
+    Joined:
+      type: object
+      required: [certificate, caCertificate, caKey]
+      properties:
+        certificate: {type: string, description: In PEM}
+        caCertificate: {type: string, description: In PEM}
+        caKey: {type: string, description: 'In PEM; a node signs its own renewals'}
+        clusterKeys: {type: [string, 'null'], description: The text of the key file}
     StreamKey:
       type: object
       required: [key, sealed, secret]

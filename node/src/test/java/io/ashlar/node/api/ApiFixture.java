@@ -67,8 +67,12 @@ class ApiFixture {
     /** Of nodes that have other cluster keys than {@link #KEYS}. */
     final Map<Integer, List<KeyId>> otherKeys = new HashMap<>();
 
-    final AdminApi api =
-            new AdminApi(metadata, new FakeLocal(), new FakePeers(), RandomSource.seeded(1));
+    final AdminApi api = api(Optional.empty());
+
+    final AdminApi api(Optional<ApiSecurity> security) {
+        return new AdminApi(
+                metadata, new FakeLocal(), new FakePeers(), RandomSource.seeded(1), security);
+    }
 
     /** What was written by imports. */
     final List<IoRequest> imported = new ArrayList<>();
@@ -144,6 +148,11 @@ class ApiFixture {
     }
 
     final class FakeLocal implements LocalNode {
+        @Override
+        public List<String> warnings() {
+            return List.of();
+        }
+
         @Override
         public ProcessId self() {
             return new ProcessId(new NodeId(1), 101);

@@ -91,6 +91,7 @@ class ApiReferenceTest {
                 facts += answer.getValue().path("description").asString() + ". ";
             }
         }
+        facts += "Role: " + operation.path("x-ashlar-role").asString() + ". ";
         List<String> verbs =
                 operation
                         .path("x-ashlar-verbs")

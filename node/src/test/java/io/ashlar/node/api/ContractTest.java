@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
@@ -46,6 +47,7 @@ class ContractTest {
 
     private static final List<Class<?>> SCHEMA_RECORDS =
             List.of(
+                    AccessSchemas.class,
                     ClusterSchemas.class,
                     HostSchemas.class,
                     NodeSchemas.class,

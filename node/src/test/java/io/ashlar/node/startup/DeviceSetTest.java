@@ -17,6 +17,7 @@ import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.LocalDevice;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.Security;
 import io.ashlar.node.identity.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,8 @@ class DeviceSetTest {
                         new NodeConfiguration.FirstPool(1, 1, 1, Compression.NONE),
                         new NodeConfiguration.Log(home.resolve("node.log"), "info"),
                         new NodeConfiguration.Limits(1L << 40, 16 << 20, 1 << 20, 1 << 20, 85),
-                        QueuePolicy.AUTO);
+                        QueuePolicy.AUTO,
+                        new Security.Unset());
     }
 
     @AfterEach

@@ -13,6 +13,7 @@ import io.ashlar.node.Fixtures;
 import io.ashlar.node.QueueShard;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.Security;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,8 @@ class FoundingTest {
                 new NodeConfiguration.FirstPool(64, 3, 2, Compression.LZ4),
                 new NodeConfiguration.Log(Path.of("node.log"), "info"),
                 new NodeConfiguration.Limits(1L << 40, 1 << 28, 1 << 26, 1 << 26, 85),
-                QueuePolicy.AUTO);
+                QueuePolicy.AUTO,
+                new Security.Unset());
     }
 
     private void start(int voters) {

@@ -193,7 +193,8 @@ final class SeveralLoopsTest {
                                             .map(lanes -> lanes.get(lane)),
                             random,
                             bugs::add,
-                            () -> false);
+                            () -> false,
+                            Optional.empty());
             groups =
                     new ReplicationNode(
                             clock,

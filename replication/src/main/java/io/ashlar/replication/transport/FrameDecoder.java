@@ -1,5 +1,6 @@
 package io.ashlar.replication.transport;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -7,7 +8,11 @@ import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
     /** The beginning of a frame; its capacity is what is due of it. */
     private @Nullable ByteBuf partial;
 
+    private TransportTls.@Nullable Session tls;
     private boolean ended;
     private int silentTicks;
     private long nextIn;
@@ -50,6 +56,26 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
             throw new IllegalStateException("not part of a channel yet");
         }
         return present;
+    }
+
+    /** Called before anything is read or written, in a secure cluster. */
+    final void use(TransportTls.Session session) {
+        tls = session;
+    }
+
+    /** Why the peer may not act as {@code node}; empty if it may, or the cluster is open. */
+    final Optional<String> authorize(NodeId node) {
+        return tls == null ? Optional.empty() : tls.authorize(node);
+    }
+
+    /** Called after the HelloAck. Returns whether the connection has left TLS. */
+    final boolean stopEncryptingIfAgreed() {
+        return tls != null && tls.stopEncryptingIfAgreed();
+    }
+
+    /** Whether this end may send beats. */
+    boolean maySend() {
+        return isStanding();
     }
 
     /** Largest body that the peer may send now. */
@@ -112,7 +138,10 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
      */
     final @Nullable ByteBuf unfinished(int bytesMin) {
         ByteBuf held = partial;
-        return held == null || held.writableBytes() < bytesMin ? null : held.retain();
+        boolean readsRecords = tls != null && tls.isEncrypting();
+        return held == null || readsRecords || held.writableBytes() < bytesMin
+                ? null
+                : held.retain();
     }
 
     private ByteBuf buffer(int bytes) {
@@ -195,9 +224,12 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
         if (ended) {
             return;
         }
-        if (++silentTicks > SILENT_TICKS_MAX) {
+        Optional<String> revocation = tls == null ? Optional.empty() : tls.revocation();
+        if (revocation.isPresent()) {
+            end(revocation.get());
+        } else if (++silentTicks > SILENT_TICKS_MAX) {
             end(isStanding() ? "silent for " + SILENT_TICKS_MAX + " s" : "handshake timed out");
-        } else if (isStanding() && channel().isWritable()) {
+        } else if (maySend() && channel().isWritable()) {
             writeFrame(PeerFrame.beat(channel().alloc()));
             channel().flush();
         }
@@ -231,6 +263,18 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
         onEnd(reason);
     }
 
+    /** A failed handshake closes the channel, which would otherwise be reported first. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent done
+                && done.cause() instanceof SSLException failure) {
+            String reason = describe(failure);
+            // Later, so that the alert is sent before the close.
+            context.executor().execute(() -> end(reason));
+        }
+        super.userEventTriggered(context, event);
+    }
+
     @Override
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         end("closed by the peer");
@@ -239,6 +283,10 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException failure) {
+            end(describe(failure));
+            return;
+        }
         end(describe(cause));
         if (!(cause instanceof IOException) && !(cause instanceof ChannelException)) {
             onBug(cause);
@@ -246,6 +294,9 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
     }
 
     static String describe(Throwable error) {
+        if (error instanceof SSLException failure) {
+            return TlsFailure.describe(failure);
+        }
         return error instanceof WireFormatException || error instanceof IOException
                 ? String.valueOf(error.getMessage())
                 : error.toString();

@@ -29,6 +29,7 @@ final class InboundConnection extends FrameDecoder {
     private boolean moving;
     private boolean confirmed;
     private boolean holdsBack;
+    private boolean hasLeftTls;
 
     InboundConnection(TransportLane lane) {
         this.lane = lane;
@@ -42,6 +43,11 @@ final class InboundConnection extends FrameDecoder {
     @Override
     boolean isStanding() {
         return peer != null;
+    }
+
+    @Override
+    boolean maySend() {
+        return isStanding() && (confirmed || !hasLeftTls);
     }
 
     @Override
@@ -86,6 +92,7 @@ final class InboundConnection extends FrameDecoder {
             LOG.info("{} stream {} from {} stands", lane.lane(), hello.stream(), hello.from());
             writeFrame(new HelloAck(lane.settings().self()).frame(channel().alloc()));
             channel().flush();
+            hasLeftTls = stopEncryptingIfAgreed();
         } else {
             endAfter(
                     new HelloRefused(refusal).frame(channel().alloc()),

@@ -5,6 +5,7 @@ import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,12 @@ final class OutgoingConnection extends FrameDecoder {
             if (!accepting.node().equals(hello.to())) {
                 throw new WireFormatException("accepted by " + accepting);
             }
+            Optional<String> refusal = authorize(hello.to());
+            if (refusal.isPresent()) {
+                end(refusal.get());
+                return;
+            }
+            stopEncryptingIfAgreed();
             SendQueue opened = stream.newQueue();
             queue = opened;
             stream.onStanding(this, accepting, opened);

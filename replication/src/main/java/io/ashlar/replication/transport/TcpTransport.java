@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -88,6 +89,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      *     EventLoopShard#haltOnBug}
      * @param isLaden whether so much of what came in waits for the disks that peers are to wait;
      *     the data lane is read slowly then. Asked often, by several threads
+     * @param tls empty if the cluster is open
      */
     public TcpTransport(
             ProcessId self,
@@ -99,10 +101,11 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             PeerAddresses addresses,
             RandomSource random,
             Consumer<Throwable> onBug,
-            BooleanSupplier isLaden) {
+            BooleanSupplier isLaden,
+            Optional<TransportTls> tls) {
         this(
                 new TransportSettings(
-                        self, cluster, addresses, random, onBug, SendQueue.BYTES_MAX, isLaden),
+                        self, cluster, addresses, random, onBug, SendQueue.BYTES_MAX, isLaden, tls),
                 dataLoops,
                 livenessLoop,
                 dataAddress,

@@ -157,8 +157,7 @@ final class TransportLane {
     private void onAccepted(SocketChannel channel) {
         InboundConnection connection = new InboundConnection(this);
         if (take(connection)) {
-            configure(channel, connection);
-            channel.pipeline().addLast(connection);
+            configure(channel, connection, true);
         } else {
             LOG.warn("{} connection from {} refused: too many", lane, channel.remoteAddress());
             channel.close();
@@ -216,14 +215,15 @@ final class TransportLane {
                         new ChannelInitializer<SocketChannel>() {
                             @Override
                             protected void initChannel(SocketChannel channel) {
-                                configure(channel, connection);
-                                channel.pipeline().addLast(connection);
+                                configure(channel, connection, false);
                             }
                         })
                 .connect(address);
     }
 
-    private static void configure(SocketChannel channel, FrameDecoder connection) {
+    private void configure(SocketChannel channel, FrameDecoder connection, boolean isAccepting) {
+        channel.pipeline().addLast(connection);
+        settings.tls().ifPresent(tls -> connection.use(tls.secure(channel, lane, isAccepting)));
         channel.config()
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
@@ -314,7 +314,9 @@ final class TransportLane {
         if (hello.from().node().equals(self.node())) {
             return "this is " + self.node() + " too: two daemons must not use one node id";
         }
-        return inbound.accept(connection, hello.from(), hello.stream());
+        return connection
+                .authorize(hello.from().node())
+                .orElseGet(() -> inbound.accept(connection, hello.from(), hello.stream()));
     }
 
     void onEnd(InboundConnection connection, @Nullable ProcessId from) {

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
  * @param queueBytesMax memory that may wait for one stream
  * @param isLaden whether what has come in already is as much as this process can hold; asked often,
  *     by several threads
+ * @param tls empty if the cluster is open
  */
 record TransportSettings(
         ProcessId self,
@@ -22,4 +24,5 @@ record TransportSettings(
         RandomSource random,
         Consumer<Throwable> onBug,
         long queueBytesMax,
-        BooleanSupplier isLaden) {}
+        BooleanSupplier isLaden,
+        Optional<TransportTls> tls) {}

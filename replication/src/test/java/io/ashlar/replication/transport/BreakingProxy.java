@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -19,6 +20,8 @@ final class BreakingProxy implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile InetSocketAddress target;
     private volatile boolean dead;
+    private volatile String watched = "";
+    private volatile boolean hasSeenText;
 
     BreakingProxy() throws IOException {
         Thread.ofVirtual().start(this::accept);
@@ -35,6 +38,15 @@ final class BreakingProxy implements AutoCloseable {
     /** Connections stay up, but nothing passes any more. */
     void stopReading() {
         dead = true;
+    }
+
+    void watchFor(String text) {
+        watched = text;
+    }
+
+    /** Whether the text of {@link #watchFor} has passed in the clear. */
+    boolean hasSeenText() {
+        return hasSeenText;
     }
 
     void breakAll() {
@@ -68,6 +80,11 @@ final class BreakingProxy implements AutoCloseable {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
                 if (dead) {
                     closed.await();
+                }
+                if (!watched.isEmpty()
+                        && new String(buffer, 0, n, StandardCharsets.ISO_8859_1)
+                                .contains(watched)) {
+                    hasSeenText = true;
                 }
                 out.write(buffer, 0, n);
             }

@@ -349,7 +349,8 @@ class TcpTransportTest {
                             (_, _) -> Optional.empty(),
                             RandomSource.system(),
                             EventLoopShard::haltOnBug,
-                            () -> false);
+                            () -> false,
+                            Optional.empty());
             assertThatThrownBy(second::start)
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("LIVENESS lane cannot listen on address 127.0.0.1")

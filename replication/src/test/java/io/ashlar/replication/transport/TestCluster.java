@@ -63,6 +63,21 @@ final class TestCluster implements AutoCloseable {
 
     /** Not started. */
     Peer create(int node, long incarnation, UUID cluster, long queueBytesMax) {
+        return create(node, incarnation, cluster, queueBytesMax, Optional.empty());
+    }
+
+    Peer start(int node, TransportTls tls) {
+        Peer peer = create(node, 1, CLUSTER, SendQueue.BYTES_MAX, Optional.of(tls));
+        start(peer);
+        return peer;
+    }
+
+    private Peer create(
+            int node,
+            long incarnation,
+            UUID cluster,
+            long queueBytesMax,
+            Optional<TransportTls> tls) {
         TransportSettings settings =
                 new TransportSettings(
                         new ProcessId(node(node), incarnation),
@@ -73,7 +88,8 @@ final class TestCluster implements AutoCloseable {
                         RandomSource.system(),
                         bugs::add,
                         queueBytesMax,
-                        isLaden::get);
+                        isLaden::get,
+                        tls);
         Peer peer = new Peer(new TcpTransport(settings, dataLoops(), loops.get(2), ANY, ANY));
         peer.transport.register(Lane.DATA, peer.data);
         peer.transport.register(Lane.LIVENESS, peer.liveness);

@@ -48,6 +48,9 @@ final class Verbs {
         all.removeIf(verb -> all.stream().anyMatch(other -> other.startsWith(verb + " ")));
         run.add("completion");
         run.addAll(List.of("cluster init", "node join", "node run")); // in DeployIT
+        // In the suite "security".
+        run.addAll(List.of("cluster secure", "node token", "node enroll", "login", "logout"));
+        run.addAll(List.of("token create", "token list", "token revoke"));
     }
 
     private static String program() {

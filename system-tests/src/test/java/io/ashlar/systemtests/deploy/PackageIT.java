@@ -39,7 +39,7 @@ final class PackageIT {
     private String ashlar(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("env", "-i", "-C", directory.toString()));
         command.add("PATH=" + directory.resolve("path"));
-        command.add("ASHLAR_API=127.0.0.1:" + (7480 + PORTS));
+        command.add("ASHLAR_LOGIN=cluster/login.json");
         command.add(directory.resolve("un packed/bin/ashlar").toString());
         command.addAll(List.of(arguments));
         Program.Result result = Program.run(TIMEOUT, Map.of(), command).orThrow();
@@ -48,7 +48,7 @@ final class PackageIT {
     }
 
     @Test
-    void theTarballRunsAClusterWithoutAnInstalledJava() throws Exception {
+    void theTarballRunsASecureClusterWithoutAnInstalledJava() throws Exception {
         Path unpacked = Files.createDirectory(directory.resolve("un packed"));
         run(
                 "tar",
@@ -69,6 +69,7 @@ final class PackageIT {
             ashlar(
                     "dev",
                     "--detach",
+                    "--secure",
                     "--dir",
                     "cluster",
                     "--heap",
@@ -79,6 +80,9 @@ final class PackageIT {
             ashlar("snapshot", "create", "image", "now");
             ashlar("volume", "export", "image@now", "out.img");
             assertThat(directory.resolve("out.img")).hasBinaryContent(image);
+            assertThat(directory.resolve("cluster/node1/node.log"))
+                    .content()
+                    .doesNotContain("BoringSSL does not load");
         } finally {
             ashlar("dev", "stop", "--dir", "cluster");
         }

@@ -1,0 +1,108 @@
+package io.ashlar.cli.dev;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.cli.ApiClient;
+import io.ashlar.cli.Login;
+import io.ashlar.cli.setup.Enrollment;
+import io.ashlar.cli.setup.TlsFiles;
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.SavedText;
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.Pem;
+import io.ashlar.security.Secrets;
+import io.ashlar.security.TlsDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * The credentials of a development cluster. It is secure if its directory has {@code login.json},
+ * whose token is the local admin token of all its nodes.
+ */
+record DevSecurity(Path directory, DevSettings settings) {
+    private static final String SECTION = "security: {directory: " + TlsFiles.DIRECTORY + "}\n";
+
+    Path loginFile() {
+        return directory.toAbsolutePath().resolve("login.json");
+    }
+
+    /** Added to every node's configuration; users may edit it. */
+    private Path sectionFile() {
+        return directory.resolve("security.yaml");
+    }
+
+    boolean isSecure() {
+        return Files.exists(loginFile());
+    }
+
+    /**
+     * Gives all nodes credentials, unless the cluster is secure already. No node may be running.
+     */
+    void enable() throws IOException {
+        if (isSecure()) {
+            return;
+        }
+        var authority = CertificateAuthority.create(settings.cluster(), Instant.now());
+        String token = Secrets.newApiToken();
+        for (int node = 1; node <= settings.total(); node++) {
+            var keys = CertificateAuthority.newKeyPair();
+            write(node, new TlsFiles(authority, keys, Optional.empty()), token);
+        }
+        if (!Files.exists(sectionFile())) {
+            Files.writeString(sectionFile(), SECTION);
+        }
+        String urls = settings.apiUrls().replace("http://", "https://");
+        new Login(urls, Pem.of(authority.certificate()), token).write(loginFile());
+    }
+
+    /** Lets a node that was added later join the running cluster, unless it has. */
+    void join(int node) throws IOException {
+        if (!isSecure() || Files.exists(tlsDirectory(node).caFile())) {
+            return;
+        }
+        var wanted = new AccessSchemas.CreateJoinToken(null);
+        String token =
+                client(settings.apiUrls())
+                        .post("/v1/join-tokens", wanted, AccessSchemas.NewJoinToken.class)
+                        .secret();
+        var keys = CertificateAuthority.newKeyPair();
+        var joined = new Enrollment(token).redeem(node, settings.addressOf(node), keys, true);
+        write(node, joined.files(), Login.read(loginFile()).token());
+    }
+
+    private TlsDirectory tlsDirectory(int node) {
+        return new TlsDirectory(directory.resolve("node" + node).resolve(TlsFiles.DIRECTORY));
+    }
+
+    private void write(int node, TlsFiles files, String token) throws IOException {
+        Path metadata =
+                Files.createDirectories(tlsDirectory(node).path().resolveSibling("metadata"));
+        DurableFile.write(
+                metadata.resolve(TlsDirectory.LOCAL_TOKEN_FILE),
+                (token + "\n").getBytes(StandardCharsets.US_ASCII),
+                DurableFile.PRIVATE);
+        files.write(tlsDirectory(node), metadata);
+    }
+
+    /** The key {@code security} of a node's configuration. */
+    String section() throws IOException {
+        if (!isSecure()) {
+            return "security: none\n";
+        }
+        return Files.exists(sectionFile())
+                ? SavedText.decode(Files.readAllBytes(sectionFile()))
+                : SECTION;
+    }
+
+    /** A client of these nodes, by HTTPS if the cluster is secure. */
+    ApiClient client(String urls) {
+        return isSecure()
+                ? new ApiClient(
+                        urls.replace("http://", "https://"),
+                        Optional.of(Login.read(loginFile()).credentials()))
+                : new ApiClient(urls);
+    }
+}

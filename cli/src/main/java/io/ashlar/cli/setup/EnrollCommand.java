@@ -1,0 +1,65 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.security.CertificateAuthority;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar node enroll}. */
+@Command(
+        name = "enroll",
+        description = {
+            "Get credentials for a node that has a configuration already; then restart it.",
+            "For a cluster that is being secured or has a new CA, and for a node whose key was lost"
+                    + " or revoked. A removed node needs --new-key, and empty metadata and data"
+                    + " directories. An expired certificate needs nothing: a node renews it when it"
+                    + " starts."
+        })
+public final class EnrollCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            required = true,
+            description = "From 'ashlar node token' on another node; '-' reads standard input.")
+    private String token = "";
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
+    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+
+    @Option(
+            names = "--new-key",
+            description = "Replace the node's key, and revoke the old one at once. Needs a leader.")
+    private boolean isNewKey;
+
+    @Override
+    public void run() {
+        ExistingNode node = new ExistingNode(configuration);
+        NodeFile file = node.configuration();
+        Enrollment enrollment = new Enrollment(token);
+        String cluster = enrollment.outline().cluster().toString();
+        if (!cluster.equalsIgnoreCase(file.cluster())) {
+            throw CliException.failed(
+                    "the token is for cluster %s, and this node belongs to %s; get one from its own cluster"
+                            .formatted(cluster, file.cluster()));
+        }
+        KeyPair keys = isNewKey ? CertificateAuthority.newKeyPair() : node.keys();
+        node.write(enrollment.redeem(file.node(), file.apiHost(), keys, true).files());
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        "node %s has its credentials, and uses them from its next start%n",
+                        file.node())
+                .flush();
+    }
+}

@@ -1,0 +1,55 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.cli.ApiClient;
+import io.ashlar.cli.Credentials;
+import io.ashlar.cli.SecretFile;
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.ClusterTrust;
+import io.ashlar.security.JoinToken;
+import io.ashlar.security.Pem;
+import java.security.KeyPair;
+import java.util.Optional;
+
+/** A node's exchange of a join token for its credentials, with the node that issued the token. */
+public final class Enrollment {
+    private static final String PATH = "/v1/join";
+
+    /**
+     * What the node gets.
+     *
+     * @param clusterKeys the text of the key file, if the cluster has one
+     */
+    public record Result(TlsFiles files, Optional<String> clusterKeys) {}
+
+    private final ApiClient issuer;
+
+    /** With the value of {@code --token}: the token, or "-" for standard input. */
+    public Enrollment(String option) {
+        JoinToken token = JoinToken.parse(option.equals("-") ? SecretFile.text(option) : option);
+        var credentials = new Credentials(ClusterTrust.pinned(token.caFingerprint()), token.text());
+        this.issuer = new ApiClient(token.api(), Optional.of(credentials));
+    }
+
+    /** Does not use up the token. */
+    AccessSchemas.JoinOutline outline() {
+        return issuer.get(PATH, AccessSchemas.JoinOutline.class);
+    }
+
+    /**
+     * Uses up the token.
+     *
+     * @param address the IP address of the node's API
+     * @param mayReplace whether the id may be in use; the key that it had is then revoked
+     */
+    public Result redeem(int node, String address, KeyPair keys, boolean mayReplace) {
+        var wanted = new AccessSchemas.Join(node, address, Pem.of(keys.getPublic()), mayReplace);
+        AccessSchemas.Joined joined = issuer.post(PATH, wanted, AccessSchemas.Joined.class);
+        var authority =
+                new CertificateAuthority(
+                        Pem.certificate(joined.caCertificate()), Pem.privateKey(joined.caKey()));
+        return new Result(
+                new TlsFiles(authority, keys, Optional.of(Pem.certificate(joined.certificate()))),
+                Optional.ofNullable(joined.clusterKeys()));
+    }
+}

@@ -1,0 +1,99 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.Reason;
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.TlsDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyPair;
+import java.util.Optional;
+
+/** Gives credentials to a node that has a configuration already. They apply from its next start. */
+final class ExistingNode {
+    private static final String SECTION = "security: {directory: " + TlsFiles.DIRECTORY + "}";
+
+    private final Path file;
+    private final NodeFile configuration;
+    private final TlsDirectory directory;
+
+    /** Empty if the configuration is secure already. */
+    private final Optional<String> securedText;
+
+    /** Checks what it can, since a join token must not be used up in vain. */
+    ExistingNode(Path file) {
+        this.file = file.toAbsolutePath();
+        this.configuration = NodeFile.read(file);
+        this.directory =
+                configuration
+                        .tlsDirectory()
+                        .orElse(new TlsDirectory(this.file.resolveSibling(TlsFiles.DIRECTORY)));
+        this.securedText = isSecure() ? Optional.empty() : Optional.of(secured());
+        if (!Files.isWritable(this.file.resolveSibling(""))
+                || !Files.isWritable(configuration.metadataDirectory())) {
+            throw CliException.failed(
+                    "the directory of %s, or %s, is missing or not writable; run this as root"
+                            .formatted(this.file, configuration.metadataDirectory()));
+        }
+    }
+
+    NodeFile configuration() {
+        return configuration;
+    }
+
+    boolean isSecure() {
+        return configuration.tlsDirectory().isPresent();
+    }
+
+    /** The node's present key, to which the cluster may have bound it, or else a new one. */
+    KeyPair keys() {
+        return directory.findNodeKeys().orElseGet(CertificateAuthority::newKeyPair);
+    }
+
+    /** The configuration with the section added, and its comments kept. */
+    private String secured() {
+        String text = configuration.text();
+        String rest = text.replaceFirst("(?m)^security:.*(\\R|\\z)", "").stripTrailing();
+        String result = rest + "\n" + SECTION + "\n";
+        if (!configuration.isSameWithTls(result)) {
+            throw CliException.failed(
+                    "%s cannot be edited automatically; add '%s' to it, and run this again"
+                            .formatted(file, SECTION));
+        }
+        return result;
+    }
+
+    void write(TlsFiles files) {
+        try {
+            files.write(directory, configuration.metadataDirectory());
+            if (securedText.isPresent()) {
+                replace(file.toRealPath(), securedText.get());
+            }
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "the credentials cannot be written: %s (%s); correct that, and run this again"
+                            .formatted(e.getMessage(), Reason.of(e)));
+        }
+    }
+
+    private static void replace(Path target, String text) throws IOException {
+        PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
+        DurableFile.write(
+                target,
+                text.getBytes(StandardCharsets.UTF_8),
+                PosixFilePermissions.toString(before.permissions()));
+        var view = Files.getFileAttributeView(target, PosixFileAttributeView.class);
+        view.setOwner(before.owner());
+        view.setGroup(before.group());
+    }
+
+    boolean hasCa() {
+        return Files.exists(directory.caFile());
+    }
+}

@@ -1,0 +1,56 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar cluster secure}. */
+@Command(
+        name = "secure",
+        description = {
+            "Create a CA for an existing cluster, and configure this node to use it.",
+            "Run it on one node only, and restart that node. For each other node, run 'ashlar node"
+                    + " token' there and 'ashlar node enroll' on the other node. Then restart all"
+                    + " the others at once. Hosts wait during that restart."
+        })
+public final class SecureCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
+    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+
+    @Option(
+            names = "--new-ca",
+            description = "Replace the CA of a secure cluster. Users must log in again.")
+    private boolean isNewCa;
+
+    @Override
+    public void run() {
+        ExistingNode node = new ExistingNode(configuration);
+        if (node.isSecure() && node.hasCa() && !isNewCa) {
+            throw CliException.failed(
+                    "this node has a CA already; to replace it on all nodes, add --new-ca");
+        }
+        TlsFiles files =
+                TlsFiles.withNewCa(node.configuration().clusterId().toString(), node.keys());
+        node.write(files);
+        spec.commandLine()
+                .getOut()
+                .printf(
+                        "created the %s%n"
+                                + "Restart this node. Then, for each other node:%n"
+                                + "  here:   ashlar node token%n"
+                                + "  there:  ashlar node enroll --token TOKEN%n"
+                                + "Last, restart all the other nodes at once.%n",
+                        files.authority())
+                .flush();
+    }
+}

@@ -1,0 +1,52 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.TlsDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A node's credentials, before they are written.
+ *
+ * @param certificate empty: the node issues its own when it starts
+ */
+public record TlsFiles(
+        CertificateAuthority authority, KeyPair keys, Optional<X509Certificate> certificate) {
+    /** The name of the directory beside the configuration. */
+    public static final String DIRECTORY = "tls";
+
+    static TlsFiles withNewCa(String cluster, KeyPair keys) {
+        var authority = CertificateAuthority.create(UUID.fromString(cluster), Instant.now());
+        return new TlsFiles(authority, keys, Optional.empty());
+    }
+
+    /** Gives the files to the owner of the metadata directory, as whom the node runs. */
+    public void write(TlsDirectory directory, Path metadataDirectory) throws IOException {
+        directory.write(authority, keys);
+        // Whatever root's umask is, the node must enter it, and users may read ca.crt.
+        Files.setPosixFilePermissions(
+                directory.path(), PosixFilePermissions.fromString("rwxr-xr-x"));
+        UserPrincipal owner = Files.getOwner(metadataDirectory);
+        for (Path file : directory.files()) {
+            if (!Files.getOwner(file).equals(owner)) {
+                Files.setOwner(file, owner);
+            }
+        }
+        if (certificate.isPresent()) {
+            TlsDirectory.writeCertificate(metadataDirectory, certificate.get());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "credentials of " + authority;
+    }
+}

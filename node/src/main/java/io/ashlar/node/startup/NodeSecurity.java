@@ -1,0 +1,170 @@
+package io.ashlar.node.startup;
+
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.Reason;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.NodeAdmission;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.api.ApiSecurity;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.Security;
+import io.ashlar.replication.transport.TransportTls;
+import io.ashlar.security.CredentialException;
+import io.ashlar.security.CredentialFile;
+import io.ashlar.security.NodeCredentials;
+import io.ashlar.security.NodeIdentity;
+import io.ashlar.security.PeerTls;
+import io.ashlar.security.Secrets;
+import io.ashlar.security.TlsDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A secure node's credentials. A thread of its own renews the certificate, and records the node's
+ * key in the control state if joining did not.
+ */
+final class NodeSecurity implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
+
+    private final NodeConfiguration configuration;
+    private final Security.Tls settings;
+    private final NodeCredentials credentials;
+    private final String localTokenHash;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("certificate").factory());
+    private volatile boolean isRecordingKey;
+
+    private NodeSecurity(NodeConfiguration configuration, Security.Tls settings) {
+        this.configuration = configuration;
+        this.settings = settings;
+        String api = configuration.addresses().api().host();
+        this.credentials =
+                new NodeCredentials(
+                        new NodeCredentials.Settings(
+                                new TlsDirectory(settings.directory()),
+                                configuration.metadataDirectory(),
+                                configuration.cluster(),
+                                configuration.node(),
+                                Stream.concat(Stream.of(api), settings.names().stream()).toList(),
+                                settings.certificateLifetime()),
+                        InstantSource.system());
+        this.localTokenHash = Secrets.hash(localToken(configuration.metadataDirectory()));
+    }
+
+    /** Empty if the node is open. */
+    static Optional<NodeSecurity> open(NodeConfiguration configuration) {
+        try {
+            return configuration.security() instanceof Security.Tls settings
+                    ? Optional.of(new NodeSecurity(configuration, settings))
+                    : Optional.empty();
+        } catch (CredentialException e) {
+            throw OperatorException.start(e.getMessage(), e);
+        }
+    }
+
+    /** For {@code status}. Only a deliberately open node on loopback has none. */
+    static List<String> warnings(NodeConfiguration configuration) {
+        NodeConfiguration.Addresses addresses = configuration.addresses();
+        boolean isExposed =
+                switch (configuration.security()) {
+                    case Security.Tls _ -> false;
+                    case Security.Unset _ -> true;
+                    case Security.Open _ ->
+                            Stream.of(addresses.api(), addresses.data(), addresses.raft())
+                                    .anyMatch(address -> !address.isLoopback());
+                };
+        return isExposed
+                ? List.of(
+                        "the cluster is open: anyone who reaches its ports can read or delete every"
+                                + " volume; see 'ashlar cluster secure --help'")
+                : List.of();
+    }
+
+    private static String localToken(Path metadataDirectory) {
+        Path file = metadataDirectory.resolve(TlsDirectory.LOCAL_TOKEN_FILE);
+        try {
+            return CredentialFile.readPrivate(file, Secrets::parseApiToken, "creating one");
+        } catch (CredentialException e) {
+            LOG.info("{}", e.getMessage());
+        }
+        String token = Secrets.newApiToken();
+        try {
+            DurableFile.write(
+                    file, (token + "\n").getBytes(StandardCharsets.US_ASCII), DurableFile.PRIVATE);
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    file + " cannot be written: " + Reason.of(e) + "; check its disk and mode", e);
+        }
+        return token;
+    }
+
+    NodeCredentials credentials() {
+        return credentials;
+    }
+
+    TransportTls transport(MetadataClient metadata) {
+        return new TransportTls(tls(metadata), settings.encryptsData());
+    }
+
+    ApiSecurity api(MetadataClient metadata) {
+        return new ApiSecurity(credentials, tls(metadata), localTokenHash, configuration);
+    }
+
+    private PeerTls tls(MetadataClient metadata) {
+        return credentials.tls(peer -> NodeAdmission.refusal(metadata.state(), peer));
+    }
+
+    void start(MetadataClient metadata) {
+        var _ = timer.scheduleWithFixedDelay(() -> tick(metadata), 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void tick(MetadataClient metadata) {
+        try {
+            credentials.renewIfDue();
+            recordKey(metadata);
+        } catch (RuntimeException e) {
+            LOG.error("the certificate could not be renewed", e); // tried again in a second
+        }
+    }
+
+    private void recordKey(MetadataClient metadata) {
+        ControlState state = metadata.state();
+        NodeIdentity self = credentials.identity();
+        if (isRecordingKey
+                || !metadata.isInTouch()
+                || !state.nodes().containsKey(self.node())
+                || state.access().nodeKeys().containsKey(self.node())) {
+            return;
+        }
+        isRecordingKey = true;
+        metadata.submit(
+                new Command.SetNodeKey(self.node(), "", self.key()),
+                Runnable::run,
+                outcome -> {
+                    if (outcome instanceof Outcome.Rejected rejected) {
+                        LOG.warn("this node's key was not recorded: {}", rejected.message());
+                    } else {
+                        isRecordingKey = false;
+                    }
+                });
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}
