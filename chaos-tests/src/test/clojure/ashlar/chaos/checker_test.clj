@@ -78,6 +78,7 @@
     (are [expected log] (= expected (validity :logs :logs {1 log}))
       true "T WARN  [t] Leases: node 2 is silent\nT INFO  [t] Main: no ERROR here"
       true raft
+      true "T WARN  [t] X: LogAppenderDaemon failed\njava.lang.IllegalStateException: currentTerm: expected == 4\n\tat a.B.c"
       false (str raft "\nCaused by: java.lang.NullPointerException")
       false (str raft "\nT ERROR [t] BlockRepair: 1.0: no member has an intact copy of c")
       false "T WARN  [t] X: odd\r\njava.lang.IllegalStateException\r\n\tat a.B.c\r\n"

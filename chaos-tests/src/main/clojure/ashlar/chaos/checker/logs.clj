@@ -28,6 +28,8 @@
   "With :after, an entry is expected only in a run that had one of these kinds of fault."
   [{:reason "Raft could not reach a peer, or was starting or stopping"
     :pattern #"org\.apache\.ratis\.(?:protocol\.exceptions\.\w+|thirdparty\.io\.grpc\.Status\w*Exception)"}
+   {:reason "Raft stopped the appender of a leader that had just seen a higher term"
+    :pattern #"\A.*LogAppenderDaemon failed\n.*IllegalStateException: currentTerm: expected =="}
    {:reason "the watchdog reported a stall"
     :pattern #"\A.* StallWatchdog: (?:stalled|thread dump):"}
    {:reason "a device failed or was full"
