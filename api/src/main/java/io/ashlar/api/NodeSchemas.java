@@ -2,6 +2,7 @@ package io.ashlar.api;
 
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes, their devices, and what they hold. See {@code openapi.yaml}. */
@@ -41,14 +42,30 @@ public final class NodeSchemas {
             @Nullable String obstacle,
             List<Device> devices) {}
 
-    /** Where a node listens. */
+    /**
+     * Where a node listens.
+     *
+     * @param iscsi the first of {@code iscsiPortals}
+     * @param nvme the first of {@code nvmePortals}
+     */
     public record Addresses(
             String iscsi,
             String data,
             String liveness,
             String raft,
             String api,
-            @Nullable String nvme) {}
+            @Nullable String nvme,
+            List<String> iscsiPortals,
+            List<String> nvmePortals) {
+        /** Nodes of earlier releases send no lists. */
+        public Addresses {
+            iscsiPortals = iscsiPortals == null ? List.of(iscsi) : List.copyOf(iscsiPortals);
+            nvmePortals =
+                    nvmePortals == null
+                            ? Stream.ofNullable(nvme).toList()
+                            : List.copyOf(nvmePortals);
+        }
+    }
 
     /**
      * A device.

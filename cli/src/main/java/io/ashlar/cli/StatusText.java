@@ -208,10 +208,9 @@ public final class StatusText {
         text.append("domain       ").append(node.failureDomain()).append('\n');
         text.append("weight       ").append(node.weight()).append('\n');
         text.append("votes        ").append(node.voter() ? "yes" : "no").append('\n');
-        text.append("iscsi        ").append(a.iscsi()).append('\n');
-        if (a.nvme() != null) {
-            text.append("nvme         ").append(a.nvme()).append('\n');
-        }
+        a.iscsiPortals()
+                .forEach(portal -> text.append("iscsi        ").append(portal).append('\n'));
+        a.nvmePortals().forEach(portal -> text.append("nvme         ").append(portal).append('\n'));
         text.append("data         ").append(a.data()).append('\n');
         text.append("liveness     ").append(a.liveness()).append('\n');
         text.append("raft         ").append(a.raft()).append('\n');

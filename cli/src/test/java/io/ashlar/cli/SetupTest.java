@@ -120,6 +120,27 @@ class SetupTest {
     }
 
     @Test
+    void eachHostAddressGetsPortals() throws IOException {
+        Result result =
+                setUp(
+                        1,
+                        "cluster",
+                        "init",
+                        "--voters",
+                        VOTERS,
+                        "--dry-run",
+                        "--host-address",
+                        NETWORK + 1,
+                        "--host-address",
+                        "0::1");
+        assertThat(result.output())
+                .contains(
+                        "iscsi: [\"127.0.41.1:15660\", \"[::1]:15660\"]",
+                        "nvme: [\"127.0.41.1:16820\", \"[::1]:16820\"]",
+                        "nvmeDiscovery: [\"127.0.41.1:20409\", \"[::1]:20409\"]");
+    }
+
+    @Test
     void aPortInUseIsReportedAndNothingIsWritten() throws IOException {
         try (var taken = new ServerSocket(3260 + OFFSET, 1, InetAddress.ofLiteral(NETWORK + 1))) {
             assertThat(init().errors()).contains("addresses.iscsi", "the port is in use");

@@ -45,10 +45,10 @@ public final class IscsiTarget implements AutoCloseable {
     }
 
     /**
-     * Binds the port and serves; logins are refused as long as the volumes are not ready.
+     * Binds the portals and serves; logins are refused as long as the volumes are not ready.
      *
      * @param budget of all front ends of the node
-     * @throws IllegalStateException if the address cannot be bound; the message names it and says
+     * @throws IllegalStateException if an address cannot be bound; the message names it and says
      *     what to do
      */
     public static IscsiTarget start(
@@ -83,7 +83,7 @@ public final class IscsiTarget implements AutoCloseable {
         IscsiServer server =
                 IscsiServer.start(
                         loops,
-                        new InetSocketAddress(config.address(), config.port()),
+                        config.portals(),
                         target,
                         limits.connectionsMax(),
                         limits.halfOpenMax(),
@@ -91,9 +91,9 @@ public final class IscsiTarget implements AutoCloseable {
         return new IscsiTarget(server);
     }
 
-    /** The address that is bound; its port is the real one if 0 was configured. */
+    /** The first portal; its port is the real one if 0 was configured. */
     public InetSocketAddress address() {
-        return server.address();
+        return server.addresses().getFirst();
     }
 
     /** Stops listening and ends all sessions, which are told. The loops go on. */

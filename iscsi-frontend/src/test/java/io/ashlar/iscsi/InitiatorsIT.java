@@ -78,8 +78,9 @@ final class InitiatorsIT {
             assertThatThrownBy(() ->
                             IscsiTarget.start(
                                     new IscsiTargetConfig(
-                                            "127.0.0.1",
-                                            address.getPort(),
+                                            List.of(
+                                                    new InetSocketAddress(
+                                                            "127.0.0.1", address.getPort())),
                                             RamTargetMain.NAME,
                                             IscsiLimits.DEFAULT),
                                     RamTargetMain.volumes(),

@@ -3,6 +3,7 @@ package io.ashlar.iscsi;
 import io.ashlar.common.NodeId;
 import io.ashlar.volume.Portal;
 import io.ashlar.volume.transport.TransportLoops;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
@@ -30,13 +31,18 @@ public final class RamTargetMain {
         TransportLoops loops = TransportLoops.create(1);
         IscsiTarget one =
                 IscsiTarget.start(
-                        new IscsiTargetConfig(address, port, NAME, IscsiLimits.DEFAULT),
+                        new IscsiTargetConfig(
+                                List.of(new InetSocketAddress(address, port)),
+                                NAME,
+                                IscsiLimits.DEFAULT),
                         volumes,
                         loops);
         IscsiTarget two =
                 IscsiTarget.start(
                         new IscsiTargetConfig(
-                                address, port == 0 ? 0 : port + 1, NAME, IscsiLimits.DEFAULT),
+                                List.of(new InetSocketAddress(address, port == 0 ? 0 : port + 1)),
+                                NAME,
+                                IscsiLimits.DEFAULT),
                         volumes.by(NODE_TWO),
                         loops);
         volumes.portals(

@@ -9,6 +9,7 @@ import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * A node's NVMe/TCP target, serving the volumes of a {@link VolumeService}. Safe for use by any
@@ -34,7 +35,7 @@ public final class NvmeTarget implements AutoCloseable {
     }
 
     /**
-     * Binds both ports and serves; hosts are refused as long as the volumes are not ready.
+     * Binds all ports and serves; hosts are refused as long as the volumes are not ready.
      *
      * @param budget of all front ends of the node
      * @throws IllegalStateException if an address cannot be bound; the message names it and says
@@ -64,7 +65,7 @@ public final class NvmeTarget implements AutoCloseable {
                 new Places(config.connectionsMax(), Math.max(1, config.connectionsMax() * 3 / 4));
         Places halfOpen = new Places(HALF_OPEN_MAX, HALF_OPEN_MAX / 2);
         NvmeServer queues =
-                NvmeServer.start(loops, config.address(), target, false, places, halfOpen);
+                NvmeServer.start(loops, config.portals(), target, false, places, halfOpen);
         try {
             return new NvmeTarget(
                     queues,
@@ -76,14 +77,14 @@ public final class NvmeTarget implements AutoCloseable {
         }
     }
 
-    /** The address by which queues are served; its port is the real one if 0 was configured. */
-    public InetSocketAddress address() {
-        return queues.address();
+    /** Where queues are served; a port is the real one if 0 was configured. */
+    public List<InetSocketAddress> portals() {
+        return queues.addresses();
     }
 
     /** The same for discovery. */
-    public InetSocketAddress discoveryAddress() {
-        return discovery.address();
+    public List<InetSocketAddress> discoveryAddresses() {
+        return discovery.addresses();
     }
 
     /** Controllers that hosts have now, those for discovery included. */

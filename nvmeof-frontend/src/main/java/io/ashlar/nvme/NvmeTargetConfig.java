@@ -2,20 +2,21 @@ package io.ashlar.nvme;
 
 import io.ashlar.common.Check;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * How a node serves NVMe.
  *
- * @param address where queues are served
- * @param discovery where discovery is served, beside {@code address}
+ * @param portals where queues are served
+ * @param discovery where discovery is served, beside {@code portals}
  * @param subsystem NQN of the subsystem, the same on every node: {@code
  *     nqn.2026-11.io.ashlar:<cluster id>}
  * @param inFlightBytesMax data of commands in progress of one connection; further ones wait
- * @param connectionsMax open connections on both ports; three quarters of them from one source
+ * @param connectionsMax open connections on all ports; three quarters of them from one source
  */
 public record NvmeTargetConfig(
-        InetSocketAddress address,
-        InetSocketAddress discovery,
+        List<InetSocketAddress> portals,
+        List<InetSocketAddress> discovery,
         String subsystem,
         long inFlightBytesMax,
         int connectionsMax) {
@@ -28,6 +29,9 @@ public record NvmeTargetConfig(
     public static final int CONNECTIONS_MAX = 2048;
 
     public NvmeTargetConfig {
+        portals = List.copyOf(portals);
+        discovery = List.copyOf(discovery);
+        Check.argument(!portals.isEmpty() && !discovery.isEmpty(), "a target needs a portal");
         Check.argument(
                 subsystem.startsWith("nqn.") && subsystem.length() <= 223,
                 "subsystem name %s is no NQN of at most 223 characters",

@@ -48,7 +48,7 @@ class NvmeTargetTest {
     void start() {
         volume = volumes.add(4 * MIB, 512);
         nsid = (int) volume.value();
-        InetSocketAddress any = new InetSocketAddress("127.0.0.1", 0);
+        List<InetSocketAddress> any = List.of(new InetSocketAddress("127.0.0.1", 0));
         target =
                 NvmeTarget.start(
                         new NvmeTargetConfig(
@@ -66,12 +66,12 @@ class NvmeTargetTest {
     }
 
     private HostQueue open() throws IOException {
-        return new HostQueue(target.address(), false, false);
+        return new HostQueue(target.portals().getFirst(), false, false);
     }
 
     /** An admin queue whose controller is enabled. */
     private HostQueue admin(boolean headerDigest, boolean dataDigest) throws IOException {
-        HostQueue queue = new HostQueue(target.address(), headerDigest, dataDigest);
+        HostQueue queue = new HostQueue(target.portals().getFirst(), headerDigest, dataDigest);
         Completion connected = queue.connect(0, ANY, SUBSYSTEM, HostQueue.HOST);
         assertThat(connected.status()).isZero();
         assertThat(queue.configure(ENABLE).status()).isZero();
@@ -85,7 +85,7 @@ class NvmeTargetTest {
 
     private HostQueue io(HostQueue admin, boolean headerDigest, boolean dataDigest)
             throws IOException {
-        HostQueue queue = new HostQueue(target.address(), headerDigest, dataDigest);
+        HostQueue queue = new HostQueue(target.portals().getFirst(), headerDigest, dataDigest);
         Completion connected = queue.connect(1, controllerId(admin), SUBSYSTEM, HostQueue.HOST);
         assertThat(connected.status()).isZero();
         return queue;
@@ -266,7 +266,8 @@ class NvmeTargetTest {
     /** Protects discovery: any node names all of them, on both ports. */
     @Test
     void discoveryNamesAllNodes() throws IOException {
-        for (InetSocketAddress address : List.of(target.address(), target.discoveryAddress())) {
+        for (InetSocketAddress address :
+                List.of(target.portals().getFirst(), target.discoveryAddresses().getFirst())) {
             try (HostQueue admin = new HostQueue(address, false, false)) {
                 assertThat(admin.connect(0, ANY, DISCOVERY, HostQueue.HOST).status()).isZero();
                 assertThat(admin.configure(ENABLE).status()).isZero();
@@ -286,7 +287,8 @@ class NvmeTargetTest {
                 volumes.portals = new MemoryVolumes().portals;
             }
         }
-        try (HostQueue queue = new HostQueue(target.discoveryAddress(), false, false)) {
+        try (HostQueue queue =
+                new HostQueue(target.discoveryAddresses().getFirst(), false, false)) {
             assertThat(queue.connect(0, ANY, SUBSYSTEM, HostQueue.HOST).code()).isEqualTo(0x182);
         }
     }

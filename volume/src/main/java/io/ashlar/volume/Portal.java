@@ -3,7 +3,7 @@ package io.ashlar.volume;
 import io.ashlar.common.NodeId;
 
 /**
- * Where a node serves hosts with one protocol.
+ * An address at which a node serves hosts with one protocol.
  *
  * @param node the node; for iSCSI its id is also its target portal group tag and its ALUA target
  *     port group

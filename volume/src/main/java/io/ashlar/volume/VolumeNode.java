@@ -567,12 +567,12 @@ public final class VolumeNode {
         public List<Portal> portals(HostProtocol protocol) {
             List<Portal> portals = new ArrayList<>();
             for (NodeRecord node : metadata.state().nodes().values()) {
-                String address =
+                List<String> addresses =
                         switch (protocol) {
-                            case ISCSI -> node.addresses().iscsi();
-                            case NVME -> node.addresses().nvme();
+                            case ISCSI -> node.addresses().iscsiPortals();
+                            case NVME -> node.addresses().nvmePortals();
                         };
-                if (!address.isEmpty()) {
+                for (String address : addresses) {
                     portals.add(Portals.parse(node.id(), address));
                 }
             }

@@ -28,8 +28,8 @@ public interface VolumeService {
     Room room(VolumeId volume);
 
     /**
-     * Where each node serves hosts with that protocol, this one included, in order of node ids.
-     * Nodes that do not serve it are not there.
+     * Where each node serves hosts with that protocol, this one included, in order of node ids, and
+     * a node's portals in its configured order. Nodes that do not serve it are not there.
      */
     List<Portal> portals(HostProtocol protocol);
 

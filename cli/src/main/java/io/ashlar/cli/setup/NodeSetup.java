@@ -98,16 +98,16 @@ final class NodeSetup {
 
     private String text(Membership membership) {
         InetAddress own = options.address;
-        InetAddress forHosts = options.hostAddress == null ? own : options.hostAddress;
+
         List<String> lines = new ArrayList<>();
         lines.add("cluster: " + membership.cluster);
         lines.add("node: " + membership.node);
         String domain = options.failureDomain;
         lines.add("failureDomain: " + quoted(domain == null ? "host-" + membership.node : domain));
         lines.add("addresses:");
-        lines.add("  iscsi: " + quoted(options.at(forHosts, 3260)));
-        lines.add("  nvme: " + quoted(options.at(forHosts, 4420)));
-        lines.add("  nvmeDiscovery: " + quoted(options.at(forHosts, 8009)));
+        lines.add("  iscsi: " + portals(3260));
+        lines.add("  nvme: " + portals(4420));
+        lines.add("  nvmeDiscovery: " + portals(8009));
         lines.add("  data: " + quoted(options.at(own, 7460)));
         lines.add("  liveness: " + quoted(options.at(own, 7461)));
         lines.add("  raft: " + quoted(options.at(own, SetupOptions.RAFT_PORT)));
@@ -127,6 +127,11 @@ final class NodeSetup {
     private String security(boolean isSecure) {
         String encryption = options.isDataInTheClear ? ", encryptData: false" : "";
         return isSecure ? "{directory: " + TlsFiles.DIRECTORY + encryption + "}" : "none";
+    }
+
+    private String portals(int port) {
+        List<String> portals = options.portals(port).stream().map(NodeSetup::quoted).toList();
+        return portals.size() == 1 ? portals.getFirst() : "[" + String.join(", ", portals) + "]";
     }
 
     /** A JSON string is also a YAML string. */

@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.netty.util.NetUtil;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -40,8 +41,9 @@ final class SetupOptions {
             names = "--host-address",
             paramLabel = "IP",
             converter = IpAddress.class,
-            description = "Its address for iSCSI and NVMe/TCP; default: the same.")
-    @Nullable InetAddress hostAddress;
+            description =
+                    "Its address for iSCSI and NVMe/TCP; repeat it for each fabric, up to 8 times. Default: the same as --address.")
+    List<InetAddress> hostAddresses = new ArrayList<>();
 
     @Option(
             names = "--data",
@@ -84,6 +86,16 @@ final class SetupOptions {
 
     @Option(names = "--dry-run", description = "Run the checks, and print the configuration only.")
     boolean isDryRun;
+
+    /** ADDRESS:PORT for each host address, IPv6 in the short form that hosts display. */
+    List<String> portals(int port) {
+        return (hostAddresses.isEmpty() ? List.of(address) : hostAddresses)
+                .stream()
+                        .map(host ->
+                                NetUtil.toSocketAddressString(
+                                        NetUtil.toAddressString(host), port + portOffset))
+                        .toList();
+    }
 
     /** ADDRESS:PORT, with the port offset. */
     String at(InetAddress host, int port) {

@@ -124,7 +124,7 @@ class DevNodeTest {
                 io.ashlar.node.configuration.ConfigurationFile.read(
                         directory.resolve("node2/node.yaml"));
         assertThat(read.cluster()).isEqualTo(new UUID(1, 2));
-        assertThat(read.addresses().iscsi()).hasToString("127.0.0.2:4260");
+        assertThat(read.addresses().iscsi()).singleElement().hasToString("127.0.0.2:4260");
         assertThat(read.voters()).hasSize(3);
         assertThat(read.log().file()).isEqualTo(node.log());
     }

@@ -46,7 +46,10 @@ public record TargetContext(
         return volumes.chap(initiatorName);
     }
 
-    /** One portal group per node, with the node's number. */
+    /**
+     * All portals of a node are one portal group, with the node's number. So a node is one SCSI
+     * target port, and its sessions differ by initiator name and ISID (RFC 7143 section 4.4.3).
+     */
     @Override
     public int portalGroupTag() {
         return volumes.localNode().value();

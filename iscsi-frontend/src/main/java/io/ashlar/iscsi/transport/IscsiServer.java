@@ -1,12 +1,11 @@
 package io.ashlar.iscsi.transport;
 
 import io.ashlar.iscsi.session.TargetContext;
-import io.ashlar.volume.transport.ConnectionLimit;
+import io.ashlar.volume.transport.Listeners;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The listening socket of a target, and its open connections. Safe for use by any thread. */
+/** The listening sockets of a target, and its open connections. Safe for use by any thread. */
 public final class IscsiServer {
     private static final Logger LOG = LoggerFactory.getLogger(IscsiServer.class);
 
@@ -38,25 +37,25 @@ public final class IscsiServer {
     /** How long initiators have to log out when the node stops. Nobody may wait for it for long. */
     private static final int LOGOUT_SECONDS = 2;
 
-    private final Channel channel;
+    private final Listeners listeners;
     private final Set<Channel> open;
 
-    private IscsiServer(Channel channel, Set<Channel> open) {
-        this.channel = channel;
+    private IscsiServer(Listeners listeners, Set<Channel> open) {
+        this.listeners = listeners;
         this.open = open;
     }
 
     /**
-     * Binds and serves.
+     * Binds and serves. The limits count for all addresses together.
      *
      * @param connectionsMax that may be open at once; three quarters of them from one source
      * @param halfOpenMax connections that may be in login at once; further ones are closed
      * @param halfOpenPerSourceMax the same from one address
-     * @throws IllegalStateException if the address cannot be bound; the message says what to do
+     * @throws IllegalStateException if an address cannot be bound; the message says what to do
      */
     public static IscsiServer start(
             TransportLoops loops,
-            InetSocketAddress address,
+            List<InetSocketAddress> addresses,
             TargetContext target,
             int connectionsMax,
             int halfOpenMax,
@@ -64,11 +63,10 @@ public final class IscsiServer {
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         Places places = new Places(connectionsMax, Math.max(1, connectionsMax * 3 / 4));
         Places halfOpen = new Places(halfOpenMax, halfOpenPerSourceMax);
-        ChannelFuture bound =
+        ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(loops.group())
                         .channel(loops.channelType())
-                        .handler(new ConnectionLimit("iSCSI", places))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -85,22 +83,8 @@ public final class IscsiServer {
                                     protected void initChannel(Channel child) {
                                         accept(child, target, open, places, halfOpen);
                                     }
-                                })
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IllegalStateException(
-                    "cannot listen for iSCSI on "
-                            + address.getAddress().getHostAddress()
-                            + " port "
-                            + address.getPort()
-                            + " ("
-                            + bound.cause().getMessage()
-                            + "): stop the program that uses the port, or configure another"
-                            + " address or port for this node's iSCSI target",
-                    bound.cause());
-        }
-        return new IscsiServer(bound.channel(), open);
+                                });
+        return new IscsiServer(Listeners.bind(bootstrap, addresses, "iSCSI", places), open);
     }
 
     private static void accept(
@@ -132,9 +116,9 @@ public final class IscsiServer {
         child.close();
     }
 
-    /** The address that is bound, with its port. */
-    public InetSocketAddress address() {
-        return (InetSocketAddress) channel.localAddress();
+    /** The bound addresses, with their ports. */
+    public List<InetSocketAddress> addresses() {
+        return listeners.addresses();
     }
 
     /**
@@ -146,7 +130,7 @@ public final class IscsiServer {
     }
 
     void close(int logoutSeconds) {
-        channel.close().awaitUninterruptibly(CLOSE_MILLIS);
+        listeners.close();
         List<Channel> closing = List.copyOf(open);
         tell(closing, new ConnectionHandler.LogoutWanted(logoutSeconds));
         await(closing, TimeUnit.SECONDS.toMillis(logoutSeconds));

@@ -259,6 +259,8 @@ final class LoginTest {
                         new io.ashlar.volume.Portal(
                                 new io.ashlar.common.NodeId(1), "198.51.100.1", 3260),
                         new io.ashlar.volume.Portal(
+                                new io.ashlar.common.NodeId(1), "2001:db8::1", 3260),
+                        new io.ashlar.volume.Portal(
                                 new io.ashlar.common.NodeId(2), "2001:db8::2", 3261)));
         Map<String, String> keys = initiator.identity();
         keys.remove("TargetName");
@@ -274,6 +276,7 @@ final class LoginTest {
                 .isEqualTo(
                         "TargetName=iqn.2026-11.io.ashlar:test\0"
                                 + "TargetAddress=198.51.100.1:3260,1\0"
+                                + "TargetAddress=[2001:db8::1]:3260,1\0"
                                 + "TargetAddress=[2001:db8::2]:3261,2\0");
     }
 

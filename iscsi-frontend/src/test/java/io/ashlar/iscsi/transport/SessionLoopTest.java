@@ -75,13 +75,16 @@ final class SessionLoopTest {
         }
 
         LoginResponsePdu login(int tsih, int cmdSn) throws IOException {
+            return login(0x80_0000_0001L, tsih, cmdSn);
+        }
+
+        LoginResponsePdu login(long isid, int tsih, int cmdSn) throws IOException {
             Map<String, String> keys = new LinkedHashMap<>();
             keys.put("InitiatorName", "iqn.2026-11.test:host");
             keys.put("TargetName", TARGET);
             keys.put("MaxConnections", "4");
             send(
-                    new LoginRequestPdu(
-                            true, false, 1, 3, 0, 0, 0x80_0000_0001L, tsih, 1, cid, cmdSn, 0),
+                    new LoginRequestPdu(true, false, 1, 3, 0, 0, isid, tsih, 1, cid, cmdSn, 0),
                     TextKeys.format(keys));
             return receive(LoginResponsePdu.class);
         }
@@ -92,15 +95,16 @@ final class SessionLoopTest {
     void oneSourceLeavesConnectionsForOthers() throws IOException {
         try (TransportLoops loops = TransportLoops.create(1)) {
             InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            IscsiServer server = IscsiServer.start(loops, any, target, 4, 4, 4);
+            IscsiServer server = IscsiServer.start(loops, List.of(any), target, 4, 4, 4);
             List<Socket> sockets = new ArrayList<>();
             int tsih = 0;
             for (int cid = 0; cid < 3; cid++) {
-                sockets.add(new Socket(any.getAddress(), server.address().getPort()));
+                sockets.add(new Socket(any.getAddress(), server.addresses().getFirst().getPort()));
                 sockets.getLast().setSoTimeout(PATIENCE_MILLIS);
                 tsih = new Client(sockets.getLast(), cid).login(tsih, 1).tsih();
             }
-            try (Socket fourth = new Socket(any.getAddress(), server.address().getPort())) {
+            try (Socket fourth =
+                    new Socket(any.getAddress(), server.addresses().getFirst().getPort())) {
                 fourth.setSoTimeout(PATIENCE_MILLIS);
                 assertThat(fourth.getInputStream().read()).isNegative();
             }
@@ -122,7 +126,7 @@ final class SessionLoopTest {
             IscsiServer server =
                     IscsiServer.start(
                             loops,
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                            List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
                             target,
                             16,
                             16,
@@ -130,7 +134,9 @@ final class SessionLoopTest {
             int tsih = 0;
             for (int cid = 0; cid < LOOPS; cid++) {
                 Socket socket =
-                        new Socket(server.address().getAddress(), server.address().getPort());
+                        new Socket(
+                                server.addresses().getFirst().getAddress(),
+                                server.addresses().getFirst().getPort());
                 socket.setSoTimeout(PATIENCE_MILLIS);
                 Client client = new Client(socket, cid);
                 clients.add(client);
@@ -159,7 +165,7 @@ final class SessionLoopTest {
         }
     }
 
-    private static ScsiCommandPdu testUnitReady(int cmdSn) {
+    static ScsiCommandPdu testUnitReady(int cmdSn) {
         return new ScsiCommandPdu(
                 false, true, false, false, 1, 0, cmdSn, 0, cmdSn, 0, new byte[16]);
     }

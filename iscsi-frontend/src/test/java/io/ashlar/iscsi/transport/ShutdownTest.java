@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,10 @@ final class ShutdownTest {
     private static final int LONG_SECONDS = 600;
 
     private static SessionLoopTest.Client client(IscsiServer server) throws IOException {
-        Socket socket = new Socket(server.address().getAddress(), server.address().getPort());
+        Socket socket =
+                new Socket(
+                        server.addresses().getFirst().getAddress(),
+                        server.addresses().getFirst().getPort());
         socket.setSoTimeout(SessionLoopTest.PATIENCE_MILLIS);
         SessionLoopTest.Client client = new SessionLoopTest.Client(socket, 1);
         assertThat(client.login(0, 1).status()).isZero();
@@ -30,7 +34,7 @@ final class ShutdownTest {
 
     private static IscsiServer server(TransportLoops loops) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        return IscsiServer.start(loops, any, new SessionLoopTest().target, 16, 16, 16);
+        return IscsiServer.start(loops, List.of(any), new SessionLoopTest().target, 16, 16, 16);
     }
 
     /** Protects maintenance: hosts that log out when they are asked to hold nothing up. */

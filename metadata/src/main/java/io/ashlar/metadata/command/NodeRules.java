@@ -10,6 +10,7 @@ import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.NodeRecord.Addresses;
 import io.ashlar.metadata.state.PgConfig;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,6 +58,15 @@ final class NodeRules {
         if (!Names.isName(node.configuredDomain())) {
             return step.rejected(
                     Reason.INVALID, node.id() + ": " + noDomain(node.configuredDomain()));
+        }
+        if (Math.max(node.addresses().iscsiPortals().size(), node.addresses().nvmePortals().size())
+                > Limits.PORTALS_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    node.id()
+                            + " lists more than "
+                            + Limits.PORTALS_MAX
+                            + " portals for a protocol; correct its addresses");
         }
         String badAddress = badAddress(node.addresses());
         if (badAddress != null) {
@@ -226,14 +236,11 @@ final class NodeRules {
     }
 
     private static @org.jspecify.annotations.Nullable String badAddress(Addresses addresses) {
-        for (String address :
-                List.of(
-                        addresses.iscsi(),
-                        addresses.data(),
-                        addresses.liveness(),
-                        addresses.raft(),
-                        addresses.api(),
-                        addresses.nvme())) {
+        List<String> all = new ArrayList<>(addresses.iscsiPortals());
+        all.addAll(
+                List.of(addresses.data(), addresses.liveness(), addresses.raft(), addresses.api()));
+        all.addAll(addresses.nvmePortals());
+        for (String address : all) {
             if (!Names.isWord(address, Limits.ADDRESS_MAX)) {
                 return address;
             }

@@ -75,6 +75,9 @@ public final class Limits {
     /** Letters of an initiator name (RFC 7143 section 4.2.7.1; an NQN has at most as many). */
     public static final int HOST_MAX = 223;
 
+    /** Portals of a node, for each protocol. */
+    public static final int PORTALS_MAX = 8;
+
     /** Letters of an address. */
     public static final int ADDRESS_MAX = 300;
 

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.state;
 
+import io.ashlar.common.Check;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -72,14 +73,26 @@ public record NodeRecord(
                 id, incarnation, bootId, configuredDomain, addresses, others, adminState, settings);
     }
 
-    /** The same process at another address for NVMe; none if it is empty. */
+    /** The same process with one NVMe portal; none if the address is empty. */
     public NodeRecord withNvme(String address) {
+        return withPortals(
+                addresses.iscsiPortals(), address.isEmpty() ? List.of() : List.of(address));
+    }
+
+    /** The same process with other portals. */
+    public NodeRecord withPortals(List<String> iscsi, List<String> nvme) {
         return new NodeRecord(
                 id,
                 incarnation,
                 bootId,
                 configuredDomain,
-                addresses.withNvme(address),
+                new Addresses(
+                        iscsi,
+                        addresses.data(),
+                        addresses.liveness(),
+                        addresses.raft(),
+                        addresses.api(),
+                        nvme),
                 deviceBytes,
                 adminState,
                 settings);
@@ -88,6 +101,11 @@ public record NodeRecord(
     /** Whether hosts reach it by NVMe. */
     public boolean hasNvme() {
         return !addresses.nvme().isEmpty();
+    }
+
+    /** Whether it has more than one portal for a protocol. */
+    public boolean hasSeveralPortals() {
+        return addresses.iscsiPortals().size() > 1 || addresses.nvmePortals().size() > 1;
     }
 
     public NodeRecord with(AdminState state, Settings other) {
@@ -127,22 +145,39 @@ public record NodeRecord(
     /**
      * Where a node listens, each as {@code host:port}, IPv6 hosts in brackets.
      *
-     * @param iscsi for hosts with iSCSI
+     * @param iscsiPortals for hosts with iSCSI; at least one
      * @param data for replication and forwarding between nodes
      * @param liveness for leases and heartbeats between nodes
      * @param raft for the consensus engine
      * @param api for administration
-     * @param nvme for hosts with NVMe; empty if it serves none
+     * @param nvmePortals for hosts with NVMe; empty if it serves none
      */
     public record Addresses(
-            String iscsi, String data, String liveness, String raft, String api, String nvme) {
-        /** Of a node that hosts reach by iSCSI only. */
-        public Addresses(String iscsi, String data, String liveness, String raft, String api) {
-            this(iscsi, data, liveness, raft, api, "");
+            List<String> iscsiPortals,
+            String data,
+            String liveness,
+            String raft,
+            String api,
+            List<String> nvmePortals) {
+        public Addresses {
+            iscsiPortals = List.copyOf(iscsiPortals);
+            nvmePortals = List.copyOf(nvmePortals);
+            Check.argument(!iscsiPortals.isEmpty(), "a node needs an iSCSI portal");
         }
 
-        Addresses withNvme(String address) {
-            return new Addresses(iscsi, data, liveness, raft, api, address);
+        /** Of a node with one iSCSI portal, and none for NVMe. */
+        public Addresses(String iscsi, String data, String liveness, String raft, String api) {
+            this(List.of(iscsi), data, liveness, raft, api, List.of());
+        }
+
+        /** The first iSCSI portal. */
+        public String iscsi() {
+            return iscsiPortals.getFirst();
+        }
+
+        /** The first NVMe portal; empty if there is none. */
+        public String nvme() {
+            return nvmePortals.isEmpty() ? "" : nvmePortals.getFirst();
         }
     }
 }

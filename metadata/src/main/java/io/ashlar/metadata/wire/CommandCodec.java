@@ -144,6 +144,8 @@ final class CommandCodec {
     private static final int ADMINISTER_WITH_TOKEN = 108;
 
     private static final int CONCLUDE_WITH_TOKEN = 109;
+    private static final int REGISTER_NODE_WITH_PORTALS = 110;
+    private static final int RETURN_NODE_WITH_PORTALS = 111;
 
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
@@ -165,9 +167,19 @@ final class CommandCodec {
             case Command.InitializeCluster(var id) ->
                     Wire.writeUuid(out.writeByte(INITIALIZE_CLUSTER), id);
             case Command.RegisterNode(var node) ->
-                    writeNode(out, node, REGISTER_NODE, REGISTER_NODE_WITH_NVME);
+                    writeNode(
+                            out,
+                            node,
+                            REGISTER_NODE,
+                            REGISTER_NODE_WITH_NVME,
+                            REGISTER_NODE_WITH_PORTALS);
             case Command.ReturnNode(var node) ->
-                    writeNode(out, node, RETURN_NODE, RETURN_NODE_WITH_NVME);
+                    writeNode(
+                            out,
+                            node,
+                            RETURN_NODE,
+                            RETURN_NODE_WITH_NVME,
+                            RETURN_NODE_WITH_PORTALS);
             case Command.SetAdminState(var node, var state, var stamp) -> {
                 Fields.writeNode(out.writeByte(SET_ADMIN_STATE), node);
                 Fields.writeAdminState(out, state);
@@ -495,8 +507,11 @@ final class CommandCodec {
         AdministrationCodec.writeRequest(out, request);
     }
 
-    private static void writeNode(ByteBuf out, NodeRecord node, int plain, int withNvme) {
-        if (node.hasNvme()) {
+    private static void writeNode(
+            ByteBuf out, NodeRecord node, int plain, int withNvme, int withPortals) {
+        if (node.hasSeveralPortals()) {
+            PortalCodec.writeNode(out.writeByte(withPortals), node);
+        } else if (node.hasNvme()) {
             NvmeCodec.writeNode(out.writeByte(withNvme), node);
         } else {
             Fields.writeNodeRecord(out.writeByte(plain), node);
@@ -587,6 +602,8 @@ final class CommandCodec {
             case RETURN_NODE -> new Command.ReturnNode(Fields.readNodeRecord(in));
             case REGISTER_NODE_WITH_NVME -> new Command.RegisterNode(NvmeCodec.readNode(in));
             case RETURN_NODE_WITH_NVME -> new Command.ReturnNode(NvmeCodec.readNode(in));
+            case REGISTER_NODE_WITH_PORTALS -> new Command.RegisterNode(PortalCodec.readNode(in));
+            case RETURN_NODE_WITH_PORTALS -> new Command.ReturnNode(PortalCodec.readNode(in));
             case REMOVE_NODE -> new Command.RemoveNode(Fields.readNode(in));
             case CREATE_VOLUME -> readCreateVolume(in);
             case CREATE_ENCRYPTED_VOLUME -> {

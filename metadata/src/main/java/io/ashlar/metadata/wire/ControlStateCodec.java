@@ -56,6 +56,9 @@ final class ControlStateCodec {
     /** The first version with API tokens, also in the audit log, and the keys of nodes. */
     private static final int VERSION_WITH_ACCESS = 20;
 
+    /** The first version in which a node can have several portals. */
+    private static final int VERSION_WITH_PORTALS = 21;
+
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
     private static final int CREATED = 0;
@@ -102,6 +105,7 @@ final class ControlStateCodec {
         out.writeInt(state.nextPoolId());
         NvmeCodec.writeNodes(out, state.nodes().values());
         NvmeCodec.writeNqns(out, state.nqns());
+        PortalCodec.writeNodes(out, state.nodes().values());
         AccessCodec.write(out, state.access());
     }
 
@@ -180,6 +184,9 @@ final class ControlStateCodec {
         if (version >= VERSION_WITH_NVME) {
             NvmeCodec.readNodes(in, nodes);
             nqns = NvmeCodec.readNqns(in, hosts.keySet());
+        }
+        if (version >= VERSION_WITH_PORTALS) {
+            PortalCodec.readNodes(in, nodes);
         }
         return new ControlState(
                 index,

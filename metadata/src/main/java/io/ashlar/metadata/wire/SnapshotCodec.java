@@ -35,9 +35,9 @@ public final class SnapshotCodec {
 
     /**
      * Since 19 nodes have an address for NVMe, and hosts names; since 20 there are tokens and node
-     * keys.
+     * keys; since 21 a node can have several portals.
      */
-    private static final int VERSION = 20;
+    private static final int VERSION = 21;
 
     private static final Frame FRAME =
             new Frame(

@@ -94,6 +94,12 @@ class GoldenFilesTest {
         entry("entry-v1-alua", explicitAlua(true), explicitAlua(false));
         NodeRecord node = Fixture.node(3, 4, "rack", 2).withNvme("10.0.0.1:4420");
         entry("entry-v1-nvme", new Command.RegisterNode(node), new Command.ReturnNode(node));
+        List<String> iscsi = List.of("192.0.2.1:3260", "[2001:db8::1]:3260");
+        List<String> nvme = List.of("192.0.2.1:4420", "[2001:db8::1]:4420");
+        entry(
+                "entry-v1-portals",
+                new Command.RegisterNode(node.withPortals(iscsi, List.of())),
+                new Command.ReturnNode(node.withPortals(iscsi.subList(0, 1), nvme)));
         entry(
                 "entry-v1-protection",
                 protection(new ReservationChange.Protect(new Nexus("iqn.a,i,0x1", 2), true)),

@@ -75,7 +75,10 @@ final class SnapshotHistory {
 
     /** What versions after the first can say more, in their order. */
     private static final List<UnaryOperator<Snapshot>> LATER =
-            List.of(SnapshotHistory::withNvme, SnapshotHistory::withAccess);
+            List.of(
+                    SnapshotHistory::withNvme,
+                    SnapshotHistory::withAccess,
+                    SnapshotHistory::withPortals);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -396,6 +399,13 @@ final class SnapshotHistory {
                 new Command.Administer(request, new Command.CreateToken(token)),
                 new Command.SetNodeKey(node, "", "a".repeat(64)),
                 new Command.SetNodeKey(node, "a".repeat(64), "b".repeat(64)));
+    }
+
+    private static Snapshot withPortals(Snapshot snapshot) {
+        NodeRecord node = snapshot.state().nodes().firstEntry().getValue();
+        List<String> iscsi = List.of("192.0.2.1:3260", "[2001:db8::1]:3260");
+        List<String> nvme = List.of("192.0.2.1:4420", "[2001:db8::1]:4420");
+        return after(snapshot, new Command.RegisterNode(node.withPortals(iscsi, nvme)));
     }
 
     private static Snapshot withNvme(Snapshot snapshot) {

@@ -5,9 +5,11 @@ import io.ashlar.common.ByteSize;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.SavedText;
 import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.node.OperatorException;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -126,7 +128,7 @@ public final class ConfigurationFile {
         Section addressSection = top.section("addresses", "iscsi, data, liveness, raft and api");
         NodeConfiguration.Addresses addresses =
                 new NodeConfiguration.Addresses(
-                        address(addressSection, "iscsi"),
+                        portals(addressSection, "iscsi"),
                         address(addressSection, "data"),
                         address(addressSection, "liveness"),
                         address(addressSection, "raft"),
@@ -189,17 +191,25 @@ public final class ConfigurationFile {
         return section.text(key, ADDRESS_FORM, HostPort::parse);
     }
 
+    private static List<HostPort> portals(Section section, String key) {
+        return section.texts(key, ADDRESS_FORM, Limits.PORTALS_MAX, HostPort::parse);
+    }
+
     /** Optional, as nodes served iSCSI alone once. */
     private static Optional<NodeConfiguration.Nvme> nvme(Section section) {
         if (!section.has("nvme")) {
             return Optional.empty();
         }
-        HostPort queues = address(section, "nvme");
-        HostPort usual = new HostPort(queues.host(), NvmeTargetConfig.DISCOVERY_PORT);
+        List<HostPort> queues = portals(section, "nvme");
+        List<HostPort> usual =
+                queues.stream()
+                        .map(portal -> new HostPort(portal.host(), NvmeTargetConfig.DISCOVERY_PORT))
+                        .distinct()
+                        .toList();
         return Optional.of(
                 new NodeConfiguration.Nvme(
                         queues,
-                        section.text("nvmeDiscovery", ADDRESS_FORM, HostPort::parse, usual)));
+                        section.has("nvmeDiscovery") ? portals(section, "nvmeDiscovery") : usual));
     }
 
     private static NodeConfiguration.FirstPool pool(@Nullable Section section) {
@@ -355,27 +365,18 @@ public final class ConfigurationFile {
     }
 
     private static void checkAddresses(NodeConfiguration configuration, Section top) {
-        NodeConfiguration.Addresses a = configuration.addresses();
-        Map<String, HostPort> named = new LinkedHashMap<>();
-        named.put("iscsi", a.iscsi());
-        named.put("data", a.data());
-        named.put("liveness", a.liveness());
-        named.put("raft", a.raft());
-        named.put("api", a.api());
-        a.nvme()
-                .ifPresent(nvme -> {
-                    named.put("nvme", nvme.queues());
-                    named.put("nvmeDiscovery", nvme.discovery());
+        Map<InetSocketAddress, String> taken = new LinkedHashMap<>();
+        configuration
+                .addresses()
+                .byKey()
+                .forEach((key, address) -> {
+                    String other = taken.putIfAbsent(address.socketAddress(), key);
+                    if (other != null) {
+                        throw top.wrong(
+                                "addresses." + key,
+                                address + " is also addresses." + other + "; take another port");
+                    }
                 });
-        Map<HostPort, String> taken = new LinkedHashMap<>();
-        named.forEach((key, address) -> {
-            String other = taken.putIfAbsent(address, key);
-            if (other != null) {
-                throw top.wrong(
-                        "addresses." + key,
-                        address + " is also addresses." + other + "; take another port");
-            }
-        });
     }
 
     /** A directory that is missing may be a disk that is not mounted: it is never created. */

@@ -4,7 +4,9 @@ import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.Compression;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -58,23 +60,54 @@ public record NodeConfiguration(
     /**
      * Where the node listens.
      *
+     * @param iscsi its portals, at least one
      * @param nvme if it serves NVMe
      */
     public record Addresses(
-            HostPort iscsi,
+            List<HostPort> iscsi,
             HostPort data,
             HostPort liveness,
             HostPort raft,
             HostPort api,
-            Optional<Nvme> nvme) {}
+            Optional<Nvme> nvme) {
+        public Addresses {
+            iscsi = List.copyOf(iscsi);
+        }
+
+        /** All of them by their keys below {@code addresses}, such as {@code iscsi[1]}. */
+        public Map<String, HostPort> byKey() {
+            Map<String, HostPort> all = new LinkedHashMap<>();
+            put(all, "iscsi", iscsi);
+            all.put("data", data);
+            all.put("liveness", liveness);
+            all.put("raft", raft);
+            all.put("api", api);
+            if (nvme.isPresent()) {
+                put(all, "nvme", nvme.get().queues());
+                put(all, "nvmeDiscovery", nvme.get().discovery());
+            }
+            return all;
+        }
+
+        private static void put(Map<String, HostPort> all, String key, List<HostPort> portals) {
+            for (int i = 0; i < portals.size(); i++) {
+                all.put(portals.size() == 1 ? key : key + "[" + i + "]", portals.get(i));
+            }
+        }
+    }
 
     /**
      * Where hosts reach it by NVMe.
      *
-     * @param queues for commands; discovery is answered there, too
+     * @param queues its portals, for commands; discovery is answered there, too
      * @param discovery where hosts ask that know no port
      */
-    public record Nvme(HostPort queues, HostPort discovery) {}
+    public record Nvme(List<HostPort> queues, List<HostPort> discovery) {
+        public Nvme {
+            queues = List.copyOf(queues);
+            discovery = List.copyOf(discovery);
+        }
+    }
 
     /** A voting node and the address of its consensus engine. */
     public record Voter(NodeId node, HostPort raft) {}

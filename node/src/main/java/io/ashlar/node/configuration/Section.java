@@ -96,7 +96,26 @@ final class Section {
 
     /** A text, as {@code parse} reads it. Its complaint is completed with file and key. */
     <T> T text(String key, String form, Function<String, T> parse) {
-        JsonNode value = required(key, form);
+        return parsed(key, required(key, form), form, parse);
+    }
+
+    /** One text, or a list of 1 to {@code max} texts. */
+    <T> List<T> texts(String key, String form, int max, Function<String, T> parse) {
+        if (!required(key, form).isArray()) {
+            return List.of(text(key, form, parse));
+        }
+        List<JsonNode> elements = list(key, form);
+        if (elements.size() > max) {
+            throw wrong(key, "has " + elements.size() + " entries; write at most " + max);
+        }
+        List<T> values = new ArrayList<>();
+        for (JsonNode element : elements) {
+            values.add(parsed(key + "[" + values.size() + "]", element, form, parse));
+        }
+        return values;
+    }
+
+    private <T> T parsed(String key, JsonNode value, String form, Function<String, T> parse) {
         if (!value.isValueNode()) {
             throw wrong(key, "is not a plain value; write " + form);
         }

@@ -37,6 +37,7 @@ import io.ashlar.node.api.ImportWriter;
 import io.ashlar.node.api.LocalDevice;
 import io.ashlar.node.api.LocalKeys;
 import io.ashlar.node.api.LocalNode;
+import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
@@ -62,6 +63,7 @@ import io.ashlar.volume.VolumeSettings;
 import io.ashlar.volume.VolumeSnapshots;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -346,8 +348,12 @@ public final class NodeAssembly implements AutoCloseable {
         LOG.info(
                 "{} is up: iSCSI on {}{}",
                 self,
-                configuration.addresses().iscsi(),
-                configuration.addresses().nvme().map(n -> ", NVMe on " + n.queues()).orElse(""));
+                String.join(" and ", texts(configuration.addresses().iscsi())),
+                configuration
+                        .addresses()
+                        .nvme()
+                        .map(n -> ", NVMe on " + String.join(" and ", texts(n.queues())))
+                        .orElse(""));
     }
 
     private static StallDetector stallDetector(
@@ -443,12 +449,20 @@ public final class NodeAssembly implements AutoCloseable {
 
     private static NodeRecord.Addresses record(NodeConfiguration.Addresses addresses) {
         return new NodeRecord.Addresses(
-                addresses.iscsi().toString(),
+                texts(addresses.iscsi()),
                 addresses.data().toString(),
                 addresses.liveness().toString(),
                 addresses.raft().toString(),
                 addresses.api().toString(),
-                addresses.nvme().map(nvme -> nvme.queues().toString()).orElse(""));
+                addresses.nvme().map(nvme -> texts(nvme.queues())).orElse(List.of()));
+    }
+
+    private static List<String> texts(List<HostPort> portals) {
+        return portals.stream().map(HostPort::toString).toList();
+    }
+
+    private static List<InetSocketAddress> sockets(List<HostPort> portals) {
+        return portals.stream().map(HostPort::socketAddress).toList();
     }
 
     private static void startTransport(TcpTransport transport) {
@@ -482,11 +496,7 @@ public final class NodeAssembly implements AutoCloseable {
             opened(
                     "iSCSI target",
                     IscsiTarget.start(
-                            new IscsiTargetConfig(
-                                    addresses.iscsi().host(),
-                                    addresses.iscsi().port(),
-                                    target,
-                                    limits),
+                            new IscsiTargetConfig(sockets(addresses.iscsi()), target, limits),
                             volumes,
                             budget,
                             shared));
@@ -496,8 +506,8 @@ public final class NodeAssembly implements AutoCloseable {
                         "NVMe target",
                         NvmeTarget.start(
                                 new NvmeTargetConfig(
-                                        nvme.queues().socketAddress(),
-                                        nvme.discovery().socketAddress(),
+                                        sockets(nvme.queues()),
+                                        sockets(nvme.discovery()),
                                         "nqn.2026-11.io.ashlar:" + configuration.cluster(),
                                         limits.inFlightBytesMax(),
                                         descriptors.nvmeConnections()),

@@ -25,18 +25,10 @@ final class Preflight {
      * @throws OperatorException naming the first trouble
      */
     static void check(NodeConfiguration configuration) {
-        NodeConfiguration.Addresses addresses = configuration.addresses();
-        port(configuration, "iscsi", addresses.iscsi());
-        port(configuration, "data", addresses.data());
-        port(configuration, "liveness", addresses.liveness());
-        port(configuration, "raft", addresses.raft());
-        port(configuration, "api", addresses.api());
-        addresses
-                .nvme()
-                .ifPresent(nvme -> {
-                    port(configuration, "nvme", nvme.queues());
-                    port(configuration, "nvmeDiscovery", nvme.discovery());
-                });
+        configuration
+                .addresses()
+                .byKey()
+                .forEach((key, address) -> port(configuration, key, address));
         Path metadata = configuration.metadataDirectory();
         boolean hasReserve = MetadataReserve.releaseForStart(metadata);
         long bytesMin = hasReserve ? MetadataReserve.FREE_BYTES_MIN : METADATA_BYTES_MIN;

@@ -1633,14 +1633,16 @@ components:
         devices: {type: array, items: {$ref: '#/components/schemas/Device'}}
     Addresses:
       type: object
-      required: [iscsi, data, liveness, raft, api]
+      required: [iscsi, data, liveness, raft, api, iscsiPortals, nvmePortals]
       properties:
-        iscsi: {type: string}
+        iscsi: {type: string, description: The first iSCSI portal}
         data: {type: string}
         liveness: {type: string}
         raft: {type: string}
         api: {type: string}
-        nvme: {type: [string, 'null'], description: Absent if the node does not serve NVMe}
+        nvme: {type: [string, 'null'], description: The first NVMe portal; absent if the node does not serve NVMe}
+        iscsiPortals: {type: array, items: {type: string}, description: All iSCSI portals}
+        nvmePortals: {type: array, items: {type: string}, description: All NVMe portals}
     Device:
       type: object
       description: Null values are unknown, because the node does not respond.

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,7 +66,7 @@ class ConfigurationFileTest {
         assertThat(read.cluster()).hasToString("6ba7b810-9dad-41d1-80b4-00c04fd430c8");
         assertThat(read.node().value()).isEqualTo(1);
         assertThat(read.failureDomain()).isEqualTo("rack-1");
-        assertThat(read.addresses().iscsi()).isEqualTo(new HostPort("127.0.0.1", 3260));
+        assertThat(read.addresses().iscsi()).containsExactly(new HostPort("127.0.0.1", 3260));
         assertThat(read.addresses().api().port()).isEqualTo(7480);
         assertThat(read.voters()).hasSize(3);
         assertThat(read.bootstrap()).isTrue();
@@ -89,10 +90,26 @@ class ConfigurationFileTest {
         assertThat(ConfigurationFile.read(write(with)).addresses().nvme())
                 .contains(
                         new NodeConfiguration.Nvme(
-                                new HostPort("127.0.0.1", 4420), new HostPort("127.0.0.1", 8009)));
+                                List.of(new HostPort("127.0.0.1", 4420)),
+                                List.of(new HostPort("127.0.0.1", 8009))));
         String both = with.replace(queues, queues + "  nvmeDiscovery: '127.0.0.1:4420'\n");
         assertThatThrownBy(() -> ConfigurationFile.read(write(both)))
                 .hasMessageContaining("is also addresses.nvme;");
+    }
+
+    /** Protects hosts on two fabrics: each NVMe address gets one discovery port. */
+    @Test
+    void aNodeHasSeveralPortals() throws IOException {
+        String portals =
+                "['127.0.0.1:3260', '[::1]:3260']\n  nvme: ['[::1]:4420', '[::1]:4421', '127.0.0.1:4420']";
+        NodeConfiguration.Addresses read =
+                ConfigurationFile.read(write(GOOD.replace("'127.0.0.1:3260'", portals)))
+                        .addresses();
+        assertThat(read.iscsi())
+                .containsExactly(new HostPort("127.0.0.1", 3260), new HostPort("::1", 3260));
+        assertThat(read.nvme().orElseThrow().queues()).hasSize(3);
+        assertThat(read.nvme().orElseThrow().discovery())
+                .containsExactly(new HostPort("::1", 8009), new HostPort("127.0.0.1", 8009));
     }
 
     /** Protects what may be left out, and what it is then. */
@@ -122,6 +139,20 @@ class ConfigurationFileTest {
                 wrong("6ba7b810", "6ba7", "cluster: '6ba7-9dad-41d1-80b4-00c04fd430c8' is not a"),
                 wrong("rack-1", "'rack 1'", "failureDomain: 'rack 1' is not 1 to 64 letters"),
                 wrong("'127.0.0.1:3260'", "3260", "addresses.iscsi: '3260' is not ADDRESS:PORT"),
+                wrong("'127.0.0.1:3260'", "[]", "addresses.iscsi: is not a list with at least one"),
+                wrong(
+                        "'127.0.0.1:3260'",
+                        "['127.0.0.1:3260', '::1:3260']",
+                        "addresses.iscsi[1]: '::1:3260': write an IPv6 address in brackets"),
+                wrong("'127.0.0.1:3260'", "[[x]]", "addresses.iscsi[0]: is not a plain value"),
+                wrong(
+                        "'127.0.0.1:3260'",
+                        "['[::1]:3260', '[0::1]:3260']",
+                        "addresses.iscsi[1]: [0::1]:3260 is also addresses.iscsi[0]"),
+                wrong(
+                        "'127.0.0.1:3260'",
+                        "[" + "'[::1]:3260', ".repeat(9) + "]",
+                        "addresses.iscsi: has 9 entries; write at most 8"),
                 wrong("127.0.0.1:3260", "node-a:3260", "addresses.iscsi: 'node-a' is not an IP"),
                 wrong(
                         "127.0.0.1:3260",

@@ -57,7 +57,8 @@ class DeviceSetTest {
                         Fixtures.CLUSTER,
                         new NodeId(1),
                         "rack-1",
-                        new NodeConfiguration.Addresses(any, any, any, any, any, Optional.empty()),
+                        new NodeConfiguration.Addresses(
+                                List.of(any), any, any, any, any, Optional.empty()),
                         List.of(new NodeConfiguration.Voter(new NodeId(1), any)),
                         true,
                         home.resolve("metadata"),

@@ -36,7 +36,7 @@ class FoundingTest {
                 Fixtures.CLUSTER,
                 new NodeId(1),
                 "rack-1",
-                new NodeConfiguration.Addresses(any, any, any, any, any, Optional.empty()),
+                new NodeConfiguration.Addresses(List.of(any), any, any, any, any, Optional.empty()),
                 list,
                 true,
                 Path.of("metadata"),

@@ -28,7 +28,7 @@ public record DiscoveryLog(long generation, String subsystem, List<Port> ports) 
     private static final int ADMIN_QUEUE_ENTRIES = 32;
 
     /**
-     * @param id PORTID: the node's number
+     * @param id PORTID: the node's number; all portals of a node are one NVM subsystem port
      * @param address IP address as text
      */
     public record Port(int id, String address, int port) {}

@@ -1,12 +1,11 @@
 package io.ashlar.nvme.transport;
 
 import io.ashlar.nvme.controller.TargetContext;
-import io.ashlar.volume.transport.ConnectionLimit;
+import io.ashlar.volume.transport.Listeners;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A listening socket of a target, and its open connections. Safe for use by any thread. */
+/** Listening sockets of a target, and its open connections. Safe for use by any thread. */
 public final class NvmeServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NvmeServer.class);
 
@@ -35,11 +34,11 @@ public final class NvmeServer implements AutoCloseable {
     private static final int BACKLOG = 256;
     private static final long CLOSE_MILLIS = 2_000;
 
-    private final Channel channel;
+    private final Listeners listeners;
     private final Set<Channel> open;
 
-    private NvmeServer(Channel channel, Set<Channel> open) {
-        this.channel = channel;
+    private NvmeServer(Listeners listeners, Set<Channel> open) {
+        this.listeners = listeners;
         this.open = open;
     }
 
@@ -49,21 +48,20 @@ public final class NvmeServer implements AutoCloseable {
      * @param isForDiscovery whether nothing else is served here
      * @param places for all connections of the node
      * @param halfOpen for those that are no queue yet
-     * @throws IllegalStateException if the address cannot be bound; the message says what to do
+     * @throws IllegalStateException if an address cannot be bound; the message says what to do
      */
     public static NvmeServer start(
             TransportLoops loops,
-            InetSocketAddress address,
+            List<InetSocketAddress> addresses,
             TargetContext target,
             boolean isForDiscovery,
             Places places,
             Places halfOpen) {
         Set<Channel> open = ConcurrentHashMap.newKeySet();
-        ChannelFuture bound =
+        ServerBootstrap bootstrap =
                 new ServerBootstrap()
                         .group(loops.group())
                         .channel(loops.channelType())
-                        .handler(new ConnectionLimit("NVMe", places))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -86,22 +84,8 @@ public final class NvmeServer implements AutoCloseable {
                                                 places,
                                                 halfOpen);
                                     }
-                                })
-                        .bind(address)
-                        .awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IllegalStateException(
-                    "cannot listen for NVMe on "
-                            + address.getAddress().getHostAddress()
-                            + " port "
-                            + address.getPort()
-                            + " ("
-                            + bound.cause().getMessage()
-                            + "): stop the program that uses the port, or configure another"
-                            + " address or port for this node's NVMe target",
-                    bound.cause());
-        }
-        return new NvmeServer(bound.channel(), open);
+                                });
+        return new NvmeServer(Listeners.bind(bootstrap, addresses, "NVMe", places), open);
     }
 
     private static void accept(
@@ -137,15 +121,15 @@ public final class NvmeServer implements AutoCloseable {
         child.close();
     }
 
-    /** The address that is bound, with its port. */
-    public InetSocketAddress address() {
-        return (InetSocketAddress) channel.localAddress();
+    /** The bound addresses, with their ports. */
+    public List<InetSocketAddress> addresses() {
+        return listeners.addresses();
     }
 
     /** Stops listening, ends all connections, and waits a while until they are closed. */
     @Override
     public void close() {
-        channel.close().awaitUninterruptibly(CLOSE_MILLIS);
+        listeners.close();
         List<Channel> closing = List.copyOf(open);
         CountDownLatch left = new CountDownLatch(closing.size());
         for (Channel child : closing) {

@@ -24,8 +24,10 @@ final class Fabric implements AutoCloseable {
     private static final int BRIDGE_ITSELF = 10;
     private static final int FIRST_NODE = 11;
     private static final int GUEST = 101;
-    private static final String BRIDGE = "fabric";
     private static final String NAME = "ashlar-it-";
+
+    /** The interface that has the nodes' addresses, in the namespace. */
+    static final String BRIDGE = "fabric";
 
     /** The guest's end of the network, in the namespace. */
     static final String TAP = "guest";

@@ -1,0 +1,43 @@
+package io.ashlar.metadata.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Protects discovery: the control state has only portals that hosts can be told. */
+class PortalRulesTest {
+    private static final List<String> ONE = List.of("192.0.2.1:3260");
+
+    private static Outcome register(List<String> iscsi, List<String> nvme) {
+        NodeRecord node = Fixture.node(1, 1, "rack", 1).withPortals(iscsi, nvme);
+        ControlState state =
+                ControlStateMachine.apply(
+                                ControlState.initial(),
+                                1,
+                                new Command.InitializeCluster(new UUID(1, 1)))
+                        .state();
+        return ControlStateMachine.apply(state, 2, new Command.RegisterNode(node)).outcome();
+    }
+
+    @Test
+    void theNumberOfPortalsIsLimited() {
+        List<String> most = Collections.nCopies(Limits.PORTALS_MAX, "192.0.2.1:3260");
+        List<String> more = Collections.nCopies(Limits.PORTALS_MAX + 1, "192.0.2.1:3260");
+        assertThat(register(most, most)).isInstanceOf(Outcome.Applied.class);
+        assertThat(register(more, ONE)).asString().contains("more than 8 portals");
+        assertThat(register(ONE, more)).asString().contains("more than 8 portals");
+    }
+
+    @Test
+    void everyPortalIsChecked() {
+        List<String> bad = List.of("192.0.2.1:3260", "two words");
+        assertThat(register(bad, ONE)).asString().contains("is not a host:port address");
+        assertThat(register(ONE, bad)).asString().contains("is not a host:port address");
+    }
+}
