@@ -5,6 +5,7 @@
 
 - name: Create volumes and mappings
   hosts: ashlar_nodes
+  become: true
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -1,6 +1,7 @@
 ---
 # Twelve nodes in three racks. No two replicas share a rack, and nodes 1 to 3, the first voters, are in different
-# ones. Nodes talk to each other on 198.51.100.0/24 and serve hosts on 203.0.113.0/24.
+# ones. Nodes talk to each other on 198.51.100.0/24 and serve hosts on two fabrics, 203.0.113.0/24 and
+# 2001:db8:b::/64.
 ashlar_nodes:
   children:
     rack1:
@@ -29,7 +30,7 @@ ashlar_nodes:
         store12: {ansible_host: 192.0.2.12, ashlar_node_id: 12}
   vars:
     ashlar_address: "198.51.100.{{ ashlar_node_id }}"
-    ashlar_host_address: "203.0.113.{{ ashlar_node_id }}"
+    ashlar_host_addresses: ["203.0.113.{{ ashlar_node_id }}", "2001:db8:b::{{ ashlar_node_id }}"]
     # Names such as /dev/nvme1n1 can change between boots; those by path do not.
     ashlar_disks:
       - {device: /dev/disk/by-path/pci-0000:41:00.0-nvme-1, path: /srv/ashlar/disk1}

@@ -22,10 +22,18 @@
       notify: Reload multipathd
 
     # A record for each portal, so that the settings do not apply to other targets.
-    - name: Configure a path to each node
-      ansible.builtin.script: >-
-        configure-iscsi-path {{ cluster.target | quote }} {{ item | quote }} {{ 'check' if ansible_check_mode else 'apply' }}
-        {{ ashlar_host_chap_secret | default('') | quote }}
+    # Not the script module: Ansible prints its arguments at -vvv, despite no_log, and it has no standard input.
+    - name: Configure a path to each portal
+      ansible.builtin.command:
+        argv:
+          - sh
+          - -c
+          - "{{ lookup('file', 'configure-iscsi-path') }}"
+          - configure-iscsi-path
+          - "{{ cluster.target }}"
+          - "{{ item }}"
+          - "{{ 'check' if ansible_check_mode else 'apply' }}"
+        stdin: "{{ ashlar_host_chap_secret | default('') }}\n"
       loop: "{{ portals }}"
       register: ashlar_host_record
       changed_when: "'changed' in ashlar_host_record.stdout"
@@ -48,7 +56,7 @@
             enabled: true
 
         # 15 is for a session that exists.
-        - name: Log in to each node
+        - name: Log in to each portal
           ansible.builtin.command: iscsiadm -m node -T {{ cluster.target | quote }} -p {{ item | quote }} --login
           loop: "{{ portals }}"
           register: ashlar_host_login

@@ -6,7 +6,7 @@
     quiet: true
 
 - name: Ask a node for the target's name and portals
-  ansible.builtin.command: ashlar status -o json
+  ansible.builtin.command: ashlar status --local -o json
   delegate_to: "{{ groups['ashlar_nodes'][0] }}"
   register: ashlar_host_status
   changed_when: false
@@ -18,5 +18,7 @@
   ansible.builtin.include_tasks: "{{ ashlar_host_protocol }}.yml"
   vars:
     cluster: "{{ ashlar_host_status.stdout | from_json }}"
-    portals: "{{ cluster.nodes | map(attribute='addresses.' + ashlar_host_protocol, default='') | select | list }}"
+    portals: >-
+      {{ cluster.nodes | map(attribute='addresses.' + ashlar_host_protocol + 'Portals') | flatten
+         | select('search', ashlar_host_portal_pattern) | list }}
   when: ashlar_host_status.rc == 0

@@ -11,7 +11,7 @@
     dest: /etc/modules-load.d/ashlar.conf
     mode: "0644"
 
-- name: Name each node as a discovery controller
+- name: Name each portal as a discovery controller
   ansible.builtin.blockinfile:
     path: /etc/nvme/discovery.conf
     create: true
@@ -41,7 +41,7 @@
       register: ashlar_host_subsystems
       changed_when: false
 
-    - name: Connect to each node
+    - name: Connect to each portal
       ansible.builtin.command: nvme connect-all
       changed_when: true
       when: >-

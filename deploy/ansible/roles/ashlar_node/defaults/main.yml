@@ -3,6 +3,9 @@
 ashlar_package: "{{ query('fileglob', role_path + '/../../../../target/package/ashlar_*.deb') | sort | last | default('') }}"
 ashlar_address: "{{ ansible_host | default(inventory_hostname) }}"
 ashlar_host_address: "{{ ashlar_address }}"
+ashlar_host_addresses: ["{{ ashlar_host_address }}"]
+ashlar_secure: true
+ashlar_encrypt_data: true
 ashlar_failure_domain: "host-{{ ashlar_node_id }}"
 ashlar_voter_count: "{{ 3 if groups['ashlar_nodes'] | length >= 3 else 1 }}"
 ashlar_erase_devices: []
@@ -10,5 +13,3 @@ ashlar_run_options: ""
 ashlar_health_timeout: 3600
 ashlar_drain_timeout: 86400
 ashlar_restart_pause: 15
-
-ashlar_api: "http://{{ '[%s]' % ashlar_address if ':' in ashlar_address else ashlar_address }}:7480"

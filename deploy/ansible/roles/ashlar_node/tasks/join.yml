@@ -1,37 +1,10 @@
 ---
-- name: Join with a copy of another node's configuration and keys
-  when: inventory_hostname != ashlar_node_source
-  block:
-    - name: Read the other node's files
-      ansible.builtin.slurp:
-        src: /etc/ashlar/{{ item }}
-      delegate_to: "{{ ashlar_node_source }}"
-      loop: [node.yaml, cluster.keys]
-      register: ashlar_node_files
-      no_log: true
+- name: Join a secure cluster
+  ansible.builtin.include_tasks: redeem_token.yml
+  vars:
+    command: "{{ ['ashlar', 'node', 'join', '--node', ashlar_node_id | string] + ashlar_node_arguments }}"
+  when: ashlar_node_joins_securely and inventory_hostname != ashlar_node_source
 
-    - name: Make a private directory in memory
-      ansible.builtin.file:
-        path: /run/ashlar-join
-        state: directory
-        mode: "0700"
-
-    - name: Write the files there
-      ansible.builtin.copy:
-        content: "{{ item.content | b64decode }}"
-        dest: /run/ashlar-join/{{ item.item }}
-        mode: "0600"
-      loop: "{{ ashlar_node_files.results }}"
-      no_log: true
-
-    - name: Set up the node
-      ansible.builtin.command:
-        argv: >-
-          {{ ['ashlar', 'node', 'join', '--from', '/run/ashlar-join', '--node', ashlar_node_id | string]
-             + ashlar_node_arguments }}
-        creates: /etc/ashlar/node.yaml
-  always:
-    - name: Delete the copy
-      ansible.builtin.file:
-        path: /run/ashlar-join
-        state: absent
+- name: Join an open cluster
+  ansible.builtin.include_tasks: join_open.yml
+  when: not ashlar_node_joins_securely and inventory_hostname != ashlar_node_source

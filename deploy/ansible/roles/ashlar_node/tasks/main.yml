@@ -15,6 +15,12 @@
       {{ groups['ashlar_nodes'] | map('extract', hostvars) | selectattr('ashlar_node_id', 'defined')
          | map(attribute='ashlar_node_id') | map('int') | unique }}
 
+- name: Check the host addresses
+  ansible.builtin.assert:
+    that: ashlar_host_addresses is not string and ashlar_host_addresses is sequence and ashlar_host_addresses | length > 0
+    fail_msg: ashlar_host_addresses is a list, such as [192.0.2.1, '2001:db8::1'].
+    quiet: true
+
 - name: Install the package
   ansible.builtin.import_tasks: package.yml
 

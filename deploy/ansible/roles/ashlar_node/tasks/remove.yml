@@ -6,45 +6,44 @@
     fail_msg: Name a node of the inventory with -e node=NAME.
     quiet: true
 
-- name: Look the node up
-  ansible.builtin.uri:
-    url: "{{ ashlar_api }}/v1/nodes/{{ hostvars[node].ashlar_node_id }}"
-    use_proxy: false
-    status_code: [200, 404]
-  register: ashlar_node_record
+- name: Read the cluster's status
+  ansible.builtin.command: ashlar status --local -o json
+  register: ashlar_node_status
+  changed_when: false
   check_mode: false
 
-- name: Read the cluster's status
-  ansible.builtin.uri:
-    url: "{{ ashlar_api }}/v1/status"
-    use_proxy: false
-  register: ashlar_node_status
-  check_mode: false
+- name: Look the node up
+  ansible.builtin.set_fact:
+    ashlar_node_records: >-
+      {{ (ashlar_node_status.stdout | from_json).nodes | selectattr('id', 'equalto', hostvars[node].ashlar_node_id | int) }}
 
 - name: Check that its replicas have somewhere to go
   ansible.builtin.assert:
-    that: domains | length >= ashlar_node_status.json.pools | map(attribute='replicas') | max
+    that: domains | length >= status.pools | map(attribute='replicas') | max
     fail_msg: Only the failure domains {{ domains | join(', ') }} would be left; add a node first.
     quiet: true
   vars:
+    status: "{{ ashlar_node_status.stdout | from_json }}"
     domains: >-
-      {{ ashlar_node_status.json.nodes | rejectattr('id', 'equalto', hostvars[node].ashlar_node_id | int)
+      {{ status.nodes | rejectattr('id', 'equalto', hostvars[node].ashlar_node_id | int)
          | map(attribute='failureDomain') | unique }}
 
 - name: Drain, stop and remove it
-  when: ashlar_node_record.status == 200 and not ansible_check_mode
+  when: ashlar_node_records | length > 0 and not ansible_check_mode
   block:
     - name: Start draining the node
-      ansible.builtin.command: ashlar node drain {{ hostvars[node].ashlar_node_id }} --api {{ ashlar_api }}
+      ansible.builtin.command: ashlar node drain {{ hostvars[node].ashlar_node_id }} --local
       changed_when: true
-      when: ashlar_node_record.json.adminState != 'DRAINING'
+      when: ashlar_node_records[0].adminState != 'DRAINING'
 
     - name: Wait until it holds nothing
-      ansible.builtin.uri:
-        url: "{{ ashlar_node_record.url }}"
-        use_proxy: false
+      ansible.builtin.command: ashlar node show {{ hostvars[node].ashlar_node_id }} --local -o json
+      changed_when: false
       register: ashlar_node_drained
-      until: ashlar_node_drained.json.replicas | default(1) == 0 and ashlar_node_drained.json.volumes == 0
+      until: >-
+        ashlar_node_drained.rc == 0
+        and (ashlar_node_drained.stdout | from_json).replicas == 0
+        and (ashlar_node_drained.stdout | from_json).volumes == 0
       retries: "{{ ashlar_drain_timeout | int // 5 }}"
       delay: 5
 
@@ -57,7 +56,7 @@
       ignore_unreachable: true
 
     - name: Remove it from the cluster
-      ansible.builtin.command: ashlar node remove {{ hostvars[node].ashlar_node_id }} --yes --api {{ ashlar_api }}
+      ansible.builtin.command: ashlar node remove {{ hostvars[node].ashlar_node_id }} --yes --local
       register: ashlar_node_removal
       changed_when: true
       until: ashlar_node_removal.rc == 0

@@ -34,7 +34,7 @@
         quiet: true
 
     - name: Read the status from another node
-      ansible.builtin.command: ashlar status -o json
+      ansible.builtin.command: ashlar status --local -o json
       delegate_to: "{{ groups['ashlar_nodes'] | reject('equalto', inventory_hostname) | first }}"
       register: ashlar_node_seen
       changed_when: false

@@ -17,6 +17,9 @@
     - {key: failureDomain, value: "{{ ashlar_failure_domain }}"}
   register: ashlar_node_settings
 
+- name: Apply ashlar_encrypt_data
+  ansible.builtin.import_tasks: encryption.yml
+
 - name: Make the directory for the unit's drop-ins
   ansible.builtin.file:
     path: /etc/systemd/system/ashlar.service.d
@@ -46,7 +49,8 @@
 - name: Note whether the node must be restarted
   ansible.builtin.set_fact:
     ashlar_node_needs_restart: >-
-      {{ ashlar_node_file.stat.exists and (ashlar_node_settings.changed or ashlar_node_options.changed) }}
+      {{ ashlar_node_file.stat.exists
+         and (ashlar_node_settings.changed or ashlar_node_options.changed or ashlar_node_encryption.changed) }}
 
 - name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: health.yml

@@ -9,19 +9,32 @@
   ignore_unreachable: true
   when: inventory_hostname == ansible_play_hosts[0]
 
-- name: Choose the node whose configuration the others copy
+- name: Look for nodes that are running  # noqa: command-instead-of-module
+  ansible.builtin.command: systemctl show --property ActiveState --value ashlar
+  delegate_to: "{{ item }}"
+  loop: "{{ ashlar_node_peers.results | default([]) | selectattr('stat', 'defined') | selectattr('stat.exists') | map(attribute='item') }}"
+  register: ashlar_node_units
+  changed_when: false
+  when: inventory_hostname == ansible_play_hosts[0]
+
+- name: Choose the node through which the others join
   ansible.builtin.set_fact:
     ashlar_node_is_first_run: "{{ configured | length == 0 }}"
-    ashlar_node_source: "{{ configured | first | default(voters | first | default('')) }}"
+    ashlar_node_source: "{{ (running + configured + voters) | first | default('') }}"
     ashlar_node_voters: "{{ voters }}"
     ashlar_node_all_answered: "{{ results | rejectattr('stat', 'defined') | length == 0 }}"
     ashlar_node_arguments: >-
-      {{ ['--address', ashlar_address, '--host-address', ashlar_host_address, '--failure-domain', ashlar_failure_domain]
+      {{ ['--address', ashlar_address, '--failure-domain', ashlar_failure_domain]
+         + ashlar_host_addresses | map('regex_replace', '^', '--host-address=') | list
+         + ([] if ashlar_encrypt_data | bool else ['--no-encrypt-data'])
          + ashlar_disks | map(attribute='path') | map('regex_replace', '^', '--data=') | list }}
     ashlar_node_address: "{{ ashlar_address }}"
   vars:
     results: "{{ hostvars[ansible_play_hosts[0]].ashlar_node_peers.results }}"
     configured: "{{ results | selectattr('stat', 'defined') | selectattr('stat.exists') | map(attribute='item') }}"
+    running: >-
+      {{ hostvars[ansible_play_hosts[0]].ashlar_node_units.results | default([])
+         | selectattr('stdout', 'equalto', 'active') | map(attribute='item') }}
     voters: >-
       {{ groups['ashlar_nodes'] | map('extract', hostvars) | selectattr('ashlar_node_id', 'le', ashlar_voter_count | int)
          | sort(attribute='ashlar_node_id') | map(attribute='inventory_hostname') }}
@@ -42,11 +55,33 @@
 
     - name: Set up the first node
       ansible.builtin.command:
-        argv: "{{ ['ashlar', 'cluster', 'init', '--voters', addresses | join(',')] + ashlar_node_arguments }}"
+        argv: >-
+          {{ ['ashlar', 'cluster', 'init', '--voters', addresses | join(',')] + ashlar_node_arguments
+             + ([] if ashlar_secure | bool else ['--insecure']) }}
         creates: /etc/ashlar/node.yaml
       vars:
         addresses: "{{ ashlar_node_voters | map('extract', hostvars, 'ashlar_node_address') }}"
       when: inventory_hostname == ashlar_node_source
+
+- name: Read that node's configuration
+  ansible.builtin.slurp:
+    src: /etc/ashlar/node.yaml
+  delegate_to: "{{ ashlar_node_source }}"
+  register: ashlar_node_source_text
+  when: inventory_hostname == ansible_play_hosts[0]
+
+- name: Note whether the cluster is secure
+  ansible.builtin.set_fact:
+    ashlar_node_joins_securely: "{{ (text | b64decode | from_yaml).security | default(none) is mapping }}"
+  vars:
+    text: "{{ hostvars[ansible_play_hosts[0]].ashlar_node_source_text.content }}"
+
+- name: Start the node that issues the join tokens
+  ansible.builtin.systemd:
+    name: ashlar
+    state: started
+    daemon_reload: true
+  when: ashlar_node_joins_securely and inventory_hostname == ashlar_node_source
 
 - name: Join the voters
   ansible.builtin.include_tasks: join.yml
@@ -60,11 +95,10 @@
   when: inventory_hostname in ashlar_node_voters
 
 - name: Wait until the cluster exists
-  ansible.builtin.uri:
-    url: "{{ ashlar_api }}/v1/status"
-    use_proxy: false
+  ansible.builtin.command: ashlar status --local -o json
   register: ashlar_node_status
-  until: ashlar_node_status.json.pools | default([]) | length > 0
+  until: ashlar_node_status.rc == 0 and (ashlar_node_status.stdout | from_json).pools | length > 0
+  changed_when: false
   retries: 90
   delay: 2
   when: inventory_hostname in ashlar_node_voters

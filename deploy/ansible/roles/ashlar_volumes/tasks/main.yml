@@ -1,9 +1,16 @@
 ---
 # Creates and grows what is declared. Deletes, shrinks and unmaps nothing.
+- name: Find the API and its credentials
+  ansible.builtin.import_tasks: connection.yml
+
 - name: Apply the declarations
   module_defaults:
     ansible.builtin.uri:
       use_proxy: false
+      ca_path: "{{ ashlar_volumes_ca or omit }}"
+      headers: "{{ {'Authorization': 'Bearer ' + ashlar_volumes_token} if ashlar_volumes_token else {} }}"
+      # Never sent, since there is no user name. It makes the module mask the token in its output and in syslog.
+      url_password: "{{ ashlar_volumes_token or omit }}"
       body_format: json
       status_code: [200, 201, 204]
   block:

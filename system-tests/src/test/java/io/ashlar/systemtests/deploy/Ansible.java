@@ -41,10 +41,16 @@ final class Ansible {
                 Map.of(
                         "ansible_host",
                         server.address(),
+                        "ashlar_host_addresses",
+                        List.of(server.address(), server.ipv6Address()),
                         "ashlar_node_id",
                         id,
                         "ashlar_disks",
                         disks));
+    }
+
+    void forget(Server server) {
+        nodes.remove(server.name());
     }
 
     void host(Server server) {

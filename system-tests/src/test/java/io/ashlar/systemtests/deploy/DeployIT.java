@@ -2,7 +2,6 @@ package io.ashlar.systemtests.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.QemuImg;
 import io.ashlar.systemtests.deploy.Servers.Server;
@@ -12,7 +11,6 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +25,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The life of a cluster by the playbooks, from fresh servers on. Each test needs the ones before.
@@ -97,8 +96,30 @@ final class DeployIT {
         SERVERS.close();
     }
 
-    private static NodeApi api() {
-        return new NodeApi(URI.create("http://" + NODES.getFirst().address() + ":7480"));
+    /** As root on the first node. */
+    private static JsonNode ashlar(String arguments) throws Exception {
+        return JsonMapper.shared()
+                .readTree(ssh(NODES.getFirst(), "ashlar " + arguments + " -o json"));
+    }
+
+    /** {@code ashlar status} on the first node, for a user who has no token. */
+    private static Program.Result statusWithoutToken() throws Exception {
+        return SERVERS.ssh(
+                NODES.getFirst(),
+                "cd / && setpriv --reuid=nobody --regid=nogroup --clear-groups env HOME=/nonexistent ashlar status");
+    }
+
+    private static void assertSecure() throws Exception {
+        Program.Result refused = statusWithoutToken();
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.errors()).contains("token");
+    }
+
+    private static void writeImage() throws Exception {
+        byte[] image = new byte[IMAGE_BYTES];
+        new Random(1).nextBytes(image);
+        Path file = Files.write(SERVERS.directory().resolve("image.img"), image);
+        QemuImg.convert(file.toString(), url(NODES.get(0), "image"), "-n");
     }
 
     private static String ssh(Server server, String script) throws Exception {
@@ -106,12 +127,12 @@ final class DeployIT {
     }
 
     private static String url(Server server, String volume) throws Exception {
-        String target = api().status().path("target").asString();
+        String target = ashlar("status").path("target").asString();
         return "iscsi://" + server.address() + "/" + target + "/" + lun(volume);
     }
 
     private static int lun(String volume) throws Exception {
-        return api().volume(volume).path("anyHostLun").asInt();
+        return ashlar("volume show " + volume).path("anyHostLun").asInt();
     }
 
     private static void assertImageIsReadThrough(Server server) throws Exception {
@@ -132,23 +153,29 @@ final class DeployIT {
     @Test
     @Order(2)
     void aDeclaredVolumeIsServedAndSecretsStayOutOfTheOutput() throws Exception {
-        Program.Result play = ansible.play("install.yml", "-v", "--diff").orThrow();
-        byte[] image = new byte[IMAGE_BYTES];
-        new Random(1).nextBytes(image);
-        Path file = Files.write(SERVERS.directory().resolve("image.img"), image);
-        QemuImg.convert(file.toString(), url(NODES.get(0), "image"), "-n");
+        Program.Result play = ansible.play("install.yml", "-vvv", "--diff").orThrow();
+        assertSecure();
+        writeImage();
         assertImageIsReadThrough(NODES.get(2));
 
-        JsonNode initiator = api().get("/v1/hosts/" + INITIATOR);
+        JsonNode initiator = ashlar("host show " + INITIATOR);
         assertThat(initiator.path("chap").asString()).isEqualTo("ONE_WAY");
         assertThat(initiator.at("/mappings/0/volume").asString()).isEqualTo("db");
-        assertThat(ssh(host, "iscsiadm -m node").lines()).hasSize(3);
+        assertThat(ssh(host, "iscsiadm -m node").lines())
+                .hasSize(6)
+                .anyMatch(line -> line.startsWith("[" + NODES.get(2).ipv6Address() + "]:3260"));
 
         Path keys = NODES.getFirst().root().resolve("etc/ashlar/cluster.keys");
         String key = Files.readAllLines(keys).getLast().replaceFirst(".* ", "");
         String encoded = Base64.getEncoder().encodeToString(Files.readAllBytes(keys));
-        assertThat(play.output() + play.errors()).doesNotContain(SECRET, key, encoded);
+        String output = play.output() + play.errors();
+        assertThat(output).doesNotContain(SECRET, key, encoded, "ashlar-join-1.");
         for (Server node : NODES) {
+            Path token = node.root().resolve("var/lib/ashlar/local.token");
+            assertThat(output + ssh(node, "journalctl --no-pager"))
+                    .doesNotContain(
+                            Files.readString(token).strip(),
+                            Base64.getEncoder().encodeToString(Files.readAllBytes(token)));
             assertThat(node.root().resolve("var/lib/ashlar/bootstrap")).doesNotExist();
             assertThat(ssh(node, "stat -c %U /proc/$(systemctl show -P MainPID ashlar)"))
                     .isEqualTo("ashlar\n");
@@ -165,14 +192,14 @@ final class DeployIT {
     @Test
     @Order(4)
     void aRollingRestartCostsAHostNoError() throws Exception {
-        String target = api().status().path("target").asString();
+        String target = ashlar("status").path("target").asString();
         List<SessionOptions> paths =
                 NODES.stream()
                         .map(node ->
                                 SessionOptions.of(
                                         new InetSocketAddress(node.address(), 3260), target))
                         .toList();
-        String before = api().node(3).path("incarnation").asString();
+        String before = ashlar("node show 3").path("incarnation").asString();
         VerifyingLoad load = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(1, 1).withSeed(7));
         try (MultipathClient client =
                 MultipathClient.open(paths, lun("load"), MultipathOptions.DEFAULT)) {
@@ -183,7 +210,7 @@ final class DeployIT {
             load.verifyAll(client);
             assertThat(client.log().violations()).isEmpty();
         }
-        assertThat(api().node(3).path("incarnation").asString()).isNotEqualTo(before);
+        assertThat(ashlar("node show 3").path("incarnation").asString()).isNotEqualTo(before);
     }
 
     @Test
@@ -207,7 +234,7 @@ final class DeployIT {
 
         String erase = "{\"ashlar_erase_devices\": [\"" + disk + "\"]}";
         ansible.play("add-node.yml", "--limit", fourth.name(), "-e", erase).orThrow();
-        assertThat(api().node(4).path("up").asBoolean()).isTrue();
+        assertThat(ashlar("node show 4").path("up").asBoolean()).isTrue();
         assertImageIsReadThrough(fourth);
     }
 
@@ -215,12 +242,12 @@ final class DeployIT {
     @Order(6)
     void aDiskIsReplaced() throws Exception {
         Server second = NODES.get(1);
-        String old = api().node(2).at("/devices/0/id").asString();
+        String old = ashlar("node show 2").at("/devices/0/id").asString();
         ansible.node(second, 2, second.disks().get(1), MOUNT);
         ansible.play("replace-disk.yml", "-e", "node=" + second.name(), "-e", "path=" + MOUNT)
                 .orThrow();
         assertThat(
-                        api().node(2)
+                        ashlar("node show 2")
                                 .path("devices")
                                 .valueStream()
                                 .map(device -> device.path("id").asString()))
@@ -234,7 +261,7 @@ final class DeployIT {
     void aNodeIsRemovedAndPurgingItsPackageKeepsItsData() throws Exception {
         Server fourth = NODES.getLast();
         ansible.play("remove-node.yml", "-e", "node=" + fourth.name()).orThrow();
-        assertThat(api().status().path("nodes")).hasSize(3);
+        assertThat(ashlar("status").path("nodes")).hasSize(3);
         assertImageIsReadThrough(NODES.getFirst());
 
         String files = "find /etc/ashlar /var/lib/ashlar " + MOUNT + " -printf '%p %s\\n' | sort";
@@ -250,6 +277,35 @@ final class DeployIT {
         ansible.play("install.yml", "--tags", "hosts", "-e", "ashlar_host_protocol=nvme").orThrow();
         assertThat(host.root().resolve("etc/nvme/discovery.conf"))
                 .content()
-                .contains("-t tcp -a " + NODES.get(2).address() + " -s 4420");
+                .contains("-t tcp -a " + NODES.get(2).address() + " -s 4420")
+                .contains("-t tcp -a " + NODES.get(2).ipv6Address() + " -s 4420");
+    }
+
+    @Test
+    @Order(9)
+    void anOpenClusterOnIpv6StaysOpenUntilItIsSecured() throws Exception {
+        ansible.forget(NODES.removeLast());
+        for (Server node : NODES) {
+            ssh(
+                    node,
+                    "systemctl stop ashlar && find /etc/ashlar /var/lib/ashlar "
+                            + MOUNT
+                            + " -mindepth 1 -delete");
+        }
+        ansible.set("ashlar_address", "{{ ashlar_host_addresses[1] }}");
+        ansible.play("install.yml", "--skip-tags", "hosts", "-e", "ashlar_secure=false").orThrow();
+        writeImage();
+        assertThat(Ansible.changes(ansible.play("add-node.yml").orThrow())).isZero();
+        statusWithoutToken().orThrow();
+
+        ansible.play("secure.yml", "-e", "ashlar_encrypt_data=false").orThrow();
+        assertSecure();
+        for (Server node : NODES) {
+            assertThat(node.root().resolve("etc/ashlar/node.yaml"))
+                    .content()
+                    .contains("\"encryptData\": false");
+        }
+        assertImageIsReadThrough(NODES.getLast());
+        assertThat(Ansible.changes(ansible.play("secure.yml").orThrow())).isZero();
     }
 }

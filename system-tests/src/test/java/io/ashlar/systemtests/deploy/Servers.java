@@ -14,7 +14,8 @@ import java.util.Map;
 
 /**
  * Fresh Debian servers with systemd and sshd, each in a container and a network namespace of its
- * own on 203.0.113.0/24, where this process has the address 1. Their disks are loop devices.
+ * own on 203.0.113.0/24, where this process has the address 1. They reach each other over IPv6 too.
+ * Their disks are loop devices.
  */
 final class Servers implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -23,7 +24,11 @@ final class Servers implements AutoCloseable {
     private static final String SWITCH = "ashlar-sw-" + ProcessHandle.current().pid();
 
     /** A booted server, with the block devices that it sees. */
-    record Server(String name, String address, Path root, List<String> disks) {}
+    record Server(String name, String address, Path root, List<String> disks) {
+        String ipv6Address() {
+            return ipv6(address);
+        }
+    }
 
     private interface Step {
         void run() throws IOException, InterruptedException;
@@ -33,6 +38,10 @@ final class Servers implements AutoCloseable {
             Path.of(System.getProperty("ashlar.servers", Packages.TARGET + "/servers"));
     private final Path directory = Packages.TARGET.resolve("deploy");
     private final Deque<Step> cleanUp = new ArrayDeque<>();
+
+    private static String ipv6(String address) {
+        return address.replace(NETWORK, "2001:db8::");
+    }
 
     /** Makes the network and an SSH key. */
     void prepare() throws IOException, InterruptedException {
@@ -81,6 +90,7 @@ final class Servers implements AutoCloseable {
         ip("-n " + SWITCH + " link add " + name + " type veth peer name eth0 netns " + namespace);
         ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
         ip("-n " + namespace + " addr add " + address + "/24 dev eth0");
+        ip("-n " + namespace + " addr add " + ipv6(address) + "/64 dev eth0 nodad");
         ip("-n " + namespace + " link set eth0 up");
         ip("-n " + namespace + " link set lo up");
 
