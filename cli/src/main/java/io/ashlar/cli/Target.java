@@ -6,6 +6,7 @@ import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -13,8 +14,14 @@ import java.util.Optional;
  * Chooses the nodes and the credentials of a command: from the environment, then from the user's
  * login, then from this machine's node, then the development cluster.
  */
-final class Target {
+public final class Target {
     private Target() {}
+
+    /** Whether commands go to a login's or a secure node's cluster, not to the development one. */
+    public static boolean isAnotherCluster() {
+        return Files.exists(Login.file())
+                || NodeFile.ofThisMachine().filter(NodeFile::isSecure).isPresent();
+    }
 
     /** The node that is configured in this file, with its local admin token. */
     static ApiClient local(Path configuration) {

@@ -5,6 +5,7 @@ import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.cli.ApiClient;
 import io.ashlar.cli.CliException;
+import io.ashlar.cli.Target;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import java.io.IOException;
@@ -417,7 +418,8 @@ final class DevCluster {
             out.printf(
                     "  export ASHLAR_LOGIN='%s'%n%n",
                     security.loginFile().toString().replace("'", "'\\''"));
-        } else if (!settings.apiUrls().equals(ApiClient.DEFAULT_URLS)) {
+        } else if (!settings.apiUrls().equals(ApiClient.DEFAULT_URLS)
+                || Target.isAnotherCluster()) {
             out.printf("For other commands of 'ashlar':%n");
             out.printf("  export ASHLAR_API=%s%n%n", settings.apiUrls());
         }

@@ -48,7 +48,7 @@ final class ExistingNode {
     }
 
     boolean isSecure() {
-        return configuration.tlsDirectory().isPresent();
+        return configuration.isSecure();
     }
 
     /** The node's present key, to which the cluster may have bound it, or else a new one. */

@@ -100,7 +100,7 @@ public final class JoinCommand implements Runnable {
     private void joinOpen(NodeSetup setup, IdChoice choice, Path copy) {
         Path file = Files.isDirectory(copy) ? copy.resolve(NodeFile.NAME) : copy;
         NodeFile other = NodeFile.read(file);
-        if (other.tlsDirectory().isPresent()) {
+        if (other.isSecure()) {
             throw CliException.failed(
                     "that cluster is secure; delete the copy, which has its keys, and join with --token and a token from 'ashlar node token'");
         }

@@ -106,9 +106,13 @@ public final class NodeFile {
         return path(root.path("metadataDirectory"), "metadataDirectory");
     }
 
+    public boolean isSecure() {
+        return root.path("security").isObject();
+    }
+
     /** Empty if the node is open. */
     Optional<TlsDirectory> tlsDirectory() {
-        return root.path("security").isObject()
+        return isSecure()
                 ? Optional.of(
                         new TlsDirectory(
                                 path(root.at("/security/directory"), "security.directory")))

@@ -83,6 +83,11 @@ class ApiServerTest {
     /** Protects an open interface from web pages in a browser of the same machine. */
     @Test
     void refusesRequestsOfWebPages() throws Exception {
+        // What an image or a script of a page asks for has no Origin.
+        assertThat(send(to("/v1/status").header("Sec-Fetch-Site", "cross-site")).statusCode())
+                .isEqualTo(403);
+        assertThat(send(to("/v1/status").header("Sec-Fetch-Site", "none")).statusCode())
+                .isEqualTo(200);
         assertThat(send(to("/v1/status").header("Origin", "http://example.org")).statusCode())
                 .isEqualTo(403);
         try (Socket socket = new Socket("127.0.0.1", server.port())) {

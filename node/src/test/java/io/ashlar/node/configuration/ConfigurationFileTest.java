@@ -173,6 +173,20 @@ class ConfigurationFileTest {
                 wrong("  - {node: 3, raft: '127.0.0.3:7462'}\n", "", "names 2 nodes; let 1, 3, 5"),
                 wrong("bootstrap: true", "bootstrap: maybe", "bootstrap: 'maybe' is not true or"),
                 wrong("Directory: metadata", "Directory: meta", "create it, or mount its disk"),
+                wrong("bootstrap: true", "security: off", "'none', or a mapping such as"),
+                wrong("bootstrap: true", "security: {}", "security.directory: missing"),
+                wrong(
+                        "bootstrap: true",
+                        "security: {directory: tls, encrypt: false}",
+                        "security.encrypt: unknown key"),
+                wrong(
+                        "bootstrap: true",
+                        "security: {directory: tls, certificateLifetime: 1s}",
+                        "not between 10s and"),
+                wrong(
+                        "bootstrap: true",
+                        "security: {directory: tls, names: ['a b']}",
+                        "is not a DNS name"),
                 wrong("[data]", "[]", "dataDirectories: is not a list with at least one entry"),
                 wrong("[data]", "data", "dataDirectories: is not a list with at least one entry"),
                 wrong("[data]", "[other]", "dataDirectories[0]: "),
