@@ -223,7 +223,16 @@ public final class ApiClient {
     }
 
     /** The response, whatever its status, of the first node that accepts the connection. */
-    HttpResponse<byte[]> once(String method, String path, @Nullable JsonNode body) {
+    HttpResponse<byte[]> once(String verb, String path, @Nullable JsonNode body) {
+        String method = verb.toUpperCase(Locale.ROOT);
+        if (!method.matches("GET|POST|PUT|PATCH|DELETE")) {
+            throw CliException.usage(
+                    "'" + verb + "' is not a method; write GET, POST, PUT, PATCH or DELETE");
+        }
+        if (!path.matches("/(?:[\\w.~!$&'()*+,;=:@/?-]|%\\p{XDigit}{2})*+")) {
+            throw CliException.usage(
+                    "'" + path + "' is not a URL-encoded path; write for example /v1/status");
+        }
         String key = method.equals("GET") ? "" : UUID.randomUUID().toString();
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {

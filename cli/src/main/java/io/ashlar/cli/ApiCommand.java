@@ -1,9 +1,10 @@
 package io.ashlar.cli;
 
-import java.io.PrintStream;
-import java.net.URI;
-import java.net.URISyntaxException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,68 +18,68 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
         name = "api",
         description = {
-            "Send one request to the HTTP API, and print the response's body.",
+            "Send a request to the HTTP API, and print the response's body.",
             "It goes to the first node that accepts the connection, is not retried, and asks for"
                     + " no confirmation."
         })
 final class ApiCommand implements Runnable {
-    enum Method {
-        GET,
-        POST,
-        PUT,
-        PATCH,
-        DELETE
-    }
-
     @Mixin
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Connection connection;
 
-    @Parameters(index = "0", paramLabel = "METHOD", description = "${COMPLETION-CANDIDATES}.")
-    private Method method = Method.GET;
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "METHOD",
+            description = "GET, POST, PUT, PATCH or DELETE.")
+    private String method = "";
 
-    @Parameters(index = "1", paramLabel = "PATH", description = "With its query, if any.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "PATH",
+            description = "With its query, if any.")
     private String path = "";
 
     @Option(names = "--body", paramLabel = "JSON", description = "The request's body.")
     private @Nullable String body;
 
     @Option(
-            names = "--include",
-            description = "First print a line with the HTTP status and the content type.")
-    private boolean include;
+            names = "--batch",
+            description =
+                    "Read concurrent requests from standard input, and print their responses, as"
+                            + " lines of JSON.")
+    private boolean isBatch;
 
     @Override
     public void run() {
-        checkPath();
-        HttpResponse<byte[]> response = connection.client().once(method.name(), path, json());
-        String type = response.headers().firstValue("Content-Type").orElse("");
-        if (include) {
-            connection.out().println(response.statusCode() + " " + type);
-            connection.out().flush();
+        if (isBatch ? !method.isEmpty() || body != null : path.isEmpty()) {
+            throw connection.usage("give either METHOD and PATH, or --batch");
         }
-        if (type.contains("json") && !connection.isForPeople()) {
-            connection.print(ApiClient.body(response), () -> "");
+        if (isBatch) {
+            batch();
         } else {
-            PrintStream out = System.out; // the body may be volume data
-            out.writeBytes(response.body());
-            out.flush();
-            if (response.statusCode() / 100 != 2) {
-                ApiClient.body(response); // throws, with the node's reason
-            }
+            print(connection.client().once(method, path, json()));
         }
     }
 
-    private void checkPath() {
+    private void batch() {
         try {
-            if (path.startsWith("/") && new URI(path).getRawFragment() == null) {
-                return;
-            }
-        } catch (URISyntaxException e) {
-            // reported below
+            var in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+            new ApiBatch(connection.client(), connection.out()).run(in);
+        } catch (IOException e) {
+            throw CliException.failed("cannot read standard input: " + e.getMessage());
         }
-        throw connection.usage(
-                "'" + path + "' is not a URL-encoded path; write for example /v1/status");
+    }
+
+    private void print(HttpResponse<byte[]> response) {
+        boolean isJson = response.headers().firstValue("Content-Type").orElse("").contains("json");
+        if (isJson || response.statusCode() / 100 != 2) {
+            JsonNode json = ApiClient.body(response);
+            connection.print(json, () -> ApiClient.pretty(json) + "\n");
+        } else {
+            System.out.writeBytes(response.body()); // metrics, or volume data
+        }
     }
 
     private @Nullable JsonNode json() {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.api.StatisticsSchemas;
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -145,42 +145,51 @@ class CommandLineTest {
         }
     }
 
-    /** Protects scripts: they get the status and the exact bytes, also of a refusal. */
+    /** Protects scripts: a request is sent once, and only if it is well-formed. */
     @Test
-    void apiSendsOneRequestAndPrintsTheResponseUnchanged() throws IOException {
-        String refusal = "{\"code\":\"exists\",\"message\":\"it exists\",\"remedy\":\"rename\"}";
-        answers.put("/v1/volumes", refusal);
-        status = 409;
+    void apiSendsOneRequest() throws IOException {
+        answers.put("/v1/volumes", "{\"message\": \"it exists\", \"remedy\": \"rename\"}");
+        status = 503;
         String nodes = "127.0.0.1:" + freePort() + "," + api + "," + api;
-        String[] words = {
-            "api",
-            "post",
-            "/v1/volumes?dryRun=true",
-            "--body",
-            "{\"name\": \"db\"}",
-            "--include",
-            "--api",
-            nodes
-        };
-        var body = new ByteArrayOutputStream();
-        var before = System.out;
-        System.setOut(new PrintStream(body, true, StandardCharsets.UTF_8));
-        try {
-            assertThat(ashlar(words)).isEqualTo(1);
-        } finally {
-            System.setOut(before);
-        }
-        assertThat(requests).containsExactly("POST /v1/volumes {\"name\":\"db\"}");
+        assertThat(ashlar("api", "post", "/v1/volumes?dryRun=true", "--body", "{}", "--api", nodes))
+                .isEqualTo(1);
         assertThat(queries).containsExactly("dryRun=true");
-        assertThat(out.toString()).startsWith("409 ");
-        assertThat(body.toString(StandardCharsets.UTF_8)).isEqualTo(refusal);
         assertThat(err.toString()).contains("it exists; rename");
 
+        assertThat(ashlar("api", "GET", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("api", "GOT", "/v1/status", "--api", api)).isEqualTo(2);
         assertThat(ashlar("api", "GET", "v1/status", "--api", api)).isEqualTo(2);
         assertThat(ashlar("api", "GET", "/v1/a b", "--api", api)).isEqualTo(2);
         assertThat(ashlar("api", "PUT", "/v1/x", "--body", "{", "--api", api)).isEqualTo(2);
-        assertThat(ashlar("api", "GET", "/v1/x", "--api", "127.0.0.1:" + freePort())).isEqualTo(3);
-        assertThat(requests).hasSize(1);
+        assertThat(requests).containsExactly("POST /v1/volumes {}");
+    }
+
+    /** Protects programs: each line is answered, and says whether it may have had an effect. */
+    @Test
+    void aBatchAnswersEveryLine() throws IOException {
+        String lines =
+                """
+                {"id": 1, "method": "PUT", "path": "/v1/x", "body": {"a": 1}}\r
+
+                {"id": 2, "method": "GET", "path": "nowhere"}
+                {\
+                """;
+        assertThat(batch(api, lines))
+                .hasSize(3)
+                .contains("{\"id\":1,\"data\":\"e30=\",\"status\":200}")
+                .anyMatch(line -> line.matches("\\{\"id\":2,\"error\":.*,\"sent\":false}"))
+                .anyMatch(line -> line.contains("not JSON"));
+        assertThat(requests).containsExactly("PUT /v1/x {\"a\":1}");
+        assertThat(batch("127.0.0.1:" + freePort(), lines))
+                .hasSize(3)
+                .allMatch(line -> line.endsWith("\"sent\":false}"));
+    }
+
+    private static List<String> batch(String node, String lines) throws IOException {
+        StringWriter responses = new StringWriter();
+        new ApiBatch(new ApiClient(node), new PrintWriter(responses))
+                .run(new BufferedReader(new StringReader(lines)));
+        return responses.toString().lines().toList();
     }
 
     /** Protects who types 'help' first. */
