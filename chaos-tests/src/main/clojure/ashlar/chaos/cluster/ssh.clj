@@ -6,12 +6,9 @@
             [ashlar.chaos.cluster.ssh.inventory :as inventory]
             [ashlar.chaos.cluster.ssh.program :as program]
             [ashlar.chaos.concurrent :as concurrent]
-            [clojure.java.io :as io]
             [clojure.string :as str])
   (:import (java.io IOException)
-           (java.net InetSocketAddress)
-           (java.nio.file Files)
-           (java.nio.file.attribute FileAttribute)))
+           (java.net InetSocketAddress)))
 
 (def ^:private script-seconds 100)
 
@@ -32,8 +29,7 @@
                           (faults/scripts run-id addresses fault)))
 
 (defn- disconnect! [servers]
-  (run! program/disconnect! servers)
-  (run! #(io/delete-file % true) (reverse (file-seq (:sockets (first servers))))))
+  (run! (comp api/close! :api) servers))
 
 (defn- undo-all! [{:keys [active] :as cluster}]
   (concurrent/in-parallel
@@ -53,7 +49,7 @@
 
   (portals [_ node] (select-keys (addresses node) [:iscsi :nvme]))
 
-  (request [_ node method path body] (api/request (servers node) method path body))
+  (request [_ node method path body] (api/request (:api (servers node)) method path body))
 
   (logs [_]
     (update-vals servers #(execute! % (str "journalctl --unit=ashlar --output=cat --all --since=@" (:opened-at %)))))
@@ -93,8 +89,8 @@
              #(execute! server "ip -V && systemctl is-active ashlar >&2"))
     (assoc server
            :opened-at (re-find #"\d+(?=\s*\z)" now)
-           :status (attempt "Each node must answer 'ashlar api GET /v1/status'; older releases lack that command."
-                            #(:body (api/request server :get "/v1/status" nil))))))
+           :status (attempt "Each node must answer 'ashlar api GET /v1/status --local'; older releases lack that command."
+                            #(:body (api/request (:api server) :get "/v1/status" nil))))))
 
 (defn mismatch
   "Why the inspected servers are not exactly the nodes of one cluster, or nil."
@@ -119,10 +115,7 @@
                               #(some-> % socket-address))])))
 
 (defn- connect [inventory-file run-script]
-  (let [listed (inventory/servers (inventory/listing inventory-file))
-        ;; Not in TMPDIR: the path of a socket is limited to about 100 bytes.
-        sockets (.toFile (Files/createTempDirectory (.toPath (io/file "/tmp")) "chaos" (make-array FileAttribute 0)))
-        servers (mapv #(assoc % :sockets sockets) listed)]
+  (let [servers (mapv #(assoc % :api (api/client %)) (inventory/servers (inventory/listing inventory-file)))]
     (try
       (let [servers (concurrent/in-parallel inspect servers)]
         (when-let [problem (mismatch servers)]

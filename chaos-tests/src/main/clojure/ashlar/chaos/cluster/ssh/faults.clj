@@ -21,6 +21,10 @@
    :pause ["systemctl kill --signal=STOP ashlar" "systemctl kill --signal=CONT ashlar || ! systemctl is-active ashlar"]
    :restart ["systemctl stop ashlar" "systemctl start ashlar"]})
 
+(def ^:private tcp
+  "By number: a minimal server has no /etc/protocols."
+  6)
+
 (defn- rules
   "[family selector] of routing rules for what one node sends to another. They name the ports between
   nodes, so SSH and the hosts' connections stay up, even between the same two servers."
@@ -31,7 +35,7 @@
                ^InetSocketAddress target (service to)
                address (.getAddress target)]
          port [["dport" (.getPort target)] ["sport" (.getPort source)]]]
-     [(if (instance? Inet6Address address) "-6" "-4") ["to" (.getHostAddress address) "ipproto" "tcp" port]])))
+     [(if (instance? Inet6Address address) "-6" "-4") ["to" (.getHostAddress address) "ipproto" tcp port]])))
 
 (defn- partition-scripts
   "The priority tells apart the rules of faults that share a cut."
@@ -43,7 +47,7 @@
     [(str/join " && " (commands "add"))
      ;; Some of the rules may never have been added.
      (str/join "; " (conj (mapv #(str % " 2>/dev/null") (commands "del"))
-                          (format "! { ip -4 rule; ip -6 rule; } 2>/dev/null | grep '^%d:.*ipproto tcp.*blackhole'"
+                          (format "! { ip -4 rule; ip -6 rule; } 2>/dev/null | grep '^%d:.*ipproto.*blackhole'"
                                   priority)))]))
 
 (defn- with-timer [unit [inject undo]]

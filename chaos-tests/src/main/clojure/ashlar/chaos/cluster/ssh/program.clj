@@ -7,14 +7,18 @@
            (java.util List)
            (java.util.concurrent TimeUnit)))
 
+(defn- builder
+  "The program gets a session of its own, so that Ctrl-C does not end it halfway."
+  ^ProcessBuilder [command]
+  (ProcessBuilder. ^List (into ["setsid" "--wait"] command)))
+
 (defn run
-  "{:exit status, :out bytes, :err text}. Throws an IOException after so many seconds. The program
-  has a session of its own, so that Ctrl-C does not end it halfway."
+  "{:exit status, :out bytes, :err text}. Throws an IOException after so many seconds."
   [seconds command]
   (let [out (File/createTempFile "ashlar-chaos" ".out")
         err (File/createTempFile "ashlar-chaos" ".err")]
     (try
-      (let [process (-> (ProcessBuilder. ^List (into ["setsid" "--wait"] command))
+      (let [process (-> (builder command)
                         (.redirectInput (io/file "/dev/null"))
                         (.redirectOutput out)
                         (.redirectError err)
@@ -41,20 +45,22 @@
 (defn shell-command [& words]
   (str/join " " (map shell-word (flatten words))))
 
-(defn- ssh-command
-  "Of two values for an option, ssh takes the first: the inventory overrides the timeouts."
-  [{:keys [host ssh-options sockets]} & options]
-  (flatten ["ssh" "-T" "-oBatchMode=yes"
-            "-oControlMaster=auto" "-oControlPersist=30" (str "-oControlPath=" sockets "/%C")
+(defn- as-root
+  "The command that runs a script on a server. Of two values for an option, ssh takes the first: the
+  inventory overrides the timeouts."
+  [{:keys [host ssh-options]} script]
+  (let [sudo "if [ \"$(id -u)\" = 0 ]; then exec sh -c \"$0\"; else exec sudo -n sh -c \"$0\"; fi"]
+    (concat ["ssh" "-T" "-oBatchMode=yes"]
             ssh-options
-            "-oConnectTimeout=15" "-oServerAliveInterval=5" "-oServerAliveCountMax=6"
-            (vec options) "--" host]))
+            ["-oConnectTimeout=15" "-oServerAliveInterval=5" "-oServerAliveCountMax=6"
+             "--" host (shell-command "sh" "-c" sudo script)])))
 
 (defn run-as-root
   "Like `run`, for a script on a server. The exit status 255 is ssh's own."
   [server seconds script]
-  (let [sudo "if [ \"$(id -u)\" = 0 ]; then exec sh -c \"$0\"; else exec sudo -n sh -c \"$0\"; fi"]
-    (run seconds (concat (ssh-command server) [(shell-command "sh" "-c" sudo script)]))))
+  (run seconds (as-root server script)))
 
-(defn disconnect! [server]
-  (run 30 (ssh-command server "-O" "exit")))
+(defn start-as-root
+  "Starts a script on a server, with pipes to its input, and from its output and errors together."
+  ^Process [server script]
+  (-> (builder (as-root server script)) (.redirectErrorStream true) .start))

@@ -39,8 +39,9 @@ final class DeployedChaos {
     void verify() throws Exception {
         List<String> objects = volumesAndHosts();
         aDryRunOnlyPrints();
-        everyKindOfFaultIsInjectedAndUndone();
-        anInterruptUndoesTheFault();
+        aRunPassesAndLeavesNoFault();
+        anInterruptUndoes("pause", "stopped");
+        anInterruptUndoes("restart", "inactive");
         assertThat(volumesAndHosts()).isEqualTo(objects);
         aTimerUndoesTheFaultOfAKilledHarness();
     }
@@ -53,7 +54,7 @@ final class DeployedChaos {
         assertThat(onAll(TRACES)).isEmpty();
     }
 
-    private void everyKindOfFaultIsInjectedAndUndone() throws Exception {
+    private void aRunPassesAndLeavesNoFault() throws Exception {
         String kinds = "kill,pause,restart,partition-node";
         List<String> command = chaos("--minutes", "1.5", "--seed", "1", "--faults", kinds);
         Program.Result run = Program.run(TIMEOUT, Map.of(), command);
@@ -62,8 +63,8 @@ final class DeployedChaos {
         assertThat(onAll(TRACES)).isEmpty();
     }
 
-    private void anInterruptUndoesTheFault() throws Exception {
-        Process harness = startUntil("pause", "stopped");
+    private void anInterruptUndoes(String fault, String trace) throws Exception {
+        Process harness = startUntil(fault, trace);
         try {
             harness.destroy();
             assertThat(harness.waitFor(TIMEOUT)).isTrue();
