@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** A multipath host keeps its data and goes on while nodes die, its own ingress among them. */
 @Order(50)
 @ExtendWith(WithCluster.class)
+@Tag("failover")
 final class FailoverIT {
     private static final String VOLUME = "failover";
     private static final String SIZE = "256MiB";
@@ -31,25 +32,9 @@ final class FailoverIT {
             MultipathOptions.DEFAULT.withGiveUp(Duration.ofMinutes(5));
 
     @Test
-    @Order(0)
-    void hostGoesOnWhenTheOwnerIsKilled(DevCluster cluster) throws Exception {
-        // Protects R1, R5 and F1 where it matters: a real cluster, a host that repeats, kill -9.
-        underLoad(cluster, (outage, owner, _) -> outage.run(owner));
-    }
-
-    @Test
     @Order(1)
-    @Tag("failover")
     void hostGoesOnWhenItsOwnIngressIsAmongTheKilled(DevCluster cluster) throws Exception {
-        // Protects a second failover, which depends on the node that has just caught up.
-        underLoad(cluster, OneNodeDown::run);
-    }
-
-    private interface Kills {
-        void run(OneNodeDown outage, int owner, int backup) throws Exception;
-    }
-
-    private static void underLoad(DevCluster cluster, Kills kills) throws Exception {
+        // Protects R1, R5 and F1 where it matters: a real cluster, a host that repeats, kill -9.
         int lun = cluster.volume(VOLUME, SIZE);
         int owner = cluster.owner(1, VOLUME);
         int backup = owner % DevCluster.NODES + 1;
@@ -58,7 +43,7 @@ final class FailoverIT {
             load.fill(host);
             load.start(host);
             try {
-                kills.run(new OneNodeDown(cluster, VOLUME, load::check), owner, backup);
+                new OneNodeDown(cluster, VOLUME, load::check).run(owner, backup);
                 finish(cluster, lun, load, host);
             } finally {
                 print(load, host);
@@ -68,7 +53,6 @@ final class FailoverIT {
 
     @Test
     @Order(2)
-    @Tag("failover")
     void withTwoNodesDownTheHostWaitsAndThenGoesOn(DevCluster cluster) throws Exception {
         // Protects the choice of no answer over a wrong one: below two copies nothing is accepted.
         int lun = cluster.volume(VOLUME, SIZE);

@@ -29,16 +29,11 @@ final class OneNodeDown {
         this.load = load;
     }
 
-    /** Kills the owner, and starts it again. */
-    void run(int owner) throws Exception {
+    /** Kills the owner, then {@code backup} or, should that own the volume by now, the first. */
+    void run(int owner, int backup) throws Exception {
         flow();
         killAndReturn(owner, "owner");
         flow();
-    }
-
-    /** Kills the owner, then {@code backup} or, should that own the volume by now, the first. */
-    void run(int owner, int backup) throws Exception {
-        run(owner);
         int second = cluster.owner(owner, volume) == backup ? owner : backup;
         killAndReturn(second, "backup");
         flow();
