@@ -23,4 +23,9 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <properties>
+    <!-- Every later module waits for this one, so the second core is free. -->
+    <forkCount>2</forkCount>
+  </properties>
 </project>
