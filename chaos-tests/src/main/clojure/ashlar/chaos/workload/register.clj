@@ -44,11 +44,14 @@
         (blocks/read! process host (choose random shared))))))
 
 (defn- reader
-  "Returns to one path for every read, so that a node that is cut off keeps being asked."
-  [shared host path]
-  (fn [process random]
-    (client/select-path host path)
-    (blocks/read! process host (choose random shared))))
+  "Returns to one path for every read, so that a node that is cut off keeps being asked. It keeps
+  to one volume: reads of a volume that the node does not own would only time out."
+  [shared host path volume]
+  (let [own (update-vals (select-keys shared [:hot :all])
+                         (partial filterv #(= volume (:volume %))))]
+    (fn [process random]
+      (client/select-path host path)
+      (blocks/read! process host (choose random own)))))
 
 (defn open [{:keys [scratch paths] :as env}]
   (let [labels ["a" "b"]
@@ -65,6 +68,7 @@
     {:volumes volumes
      :workers (into (mapv (fn [host] {:host host :millis 50 :step (writer shared host)}) writers)
                     (for [path (range (min 5 (count paths)))
-                          :let [host (client/nvme-host env (str "reader" path) volumes false)]]
-                      {:host host :millis 50 :step (reader shared host path)}))
+                          [label volume] (map vector labels volumes)
+                          :let [host (client/nvme-host env (str "reader" path label) [volume] false)]]
+                      {:host host :millis 100 :step (reader shared host path volume)}))
      :final {:host iscsi :reads (for [register all] #(blocks/read! % iscsi register))}}))
