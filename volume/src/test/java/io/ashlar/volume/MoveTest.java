@@ -586,6 +586,24 @@ class MoveTest {
         assertThat(owner()).isEqualTo(2);
     }
 
+    /** Linux's round-robin and queue-depth policies use all paths while none is optimized. */
+    @Test
+    void aVolumeFollowsAHostThatHasNoPathToItsOwner() {
+        load(10, Front.login(world, 2, "host"), Front.login(world, 3, "host"));
+        assertThat(owner()).isEqualTo(2);
+        assertThat(change(2).cause()).isEqualTo(Cause.IMPLICIT);
+    }
+
+    @Test
+    void aHostThatAlsoUsesTheOwnerMovesNothing() {
+        load(
+                15,
+                Front.login(world, 1, "host"),
+                Front.login(world, 2, "host"),
+                Front.login(world, 3, "host"));
+        assertThat(record().accessEpoch()).isEqualTo(1);
+    }
+
     /** I/O that is spread evenly, or goes to a node that takes no volumes, draws it nowhere. */
     @Test
     void evenIoMovesNothing() {

@@ -142,7 +142,8 @@ final class Entrance implements Admission.Door {
 
     @Override
     public void onAdmitted(OwnedPart part) {
-        traffic.onAdmitted(part.from.node(), part.message.action().dataBytes());
+        traffic.onAdmitted(
+                part.message.host(), part.from.node(), part.message.action().dataBytes());
         if (part.isWrite()) {
             kept.onWrite(part.chunk());
         }

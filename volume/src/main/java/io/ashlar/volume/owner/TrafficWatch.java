@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * By which nodes a volume's commands come in, and whether it should move to one of them
  * (docs/protocol.md, "Moves"). Time is cut into slices. A volume moves when one other node had the
- * clear majority of both commands and bytes in each of several slices in a row. A host that uses
- * its paths evenly gives no node such a majority, and one that switches back and forth breaks the
- * row.
+ * clear majority of both commands and bytes in each of several slices in a row. Hosts on different
+ * nodes give no node such a majority, and one that switches back and forth breaks the row. A single
+ * host that spreads its commands over other nodes, and sends none to the owner, has no path to the
+ * owner: the volume moves to one of those nodes, which the host then prefers.
  *
  * <p>After every change of owner the volume stays for a dwell time. It doubles with each implicit
  * move that follows soon after the one before, so that flapping paths are followed ever more
@@ -30,6 +31,12 @@ final class TrafficWatch {
     private final MoveSettings settings;
     private final NodeId self;
     private final SortedMap<NodeId, Share> slice = new TreeMap<>();
+    private @Nullable String sliceHost;
+    private boolean hasSeveralHosts;
+
+    /** The target of the last attempt that failed. */
+    private @Nullable NodeId refusing;
+
     private long sliceNanos;
     private long dwellNanos;
     private long servingNanos;
@@ -54,7 +61,9 @@ final class TrafficWatch {
         notBeforeNanos = now + dwellNanos;
     }
 
-    void onAdmitted(NodeId ingress, int bytes) {
+    void onAdmitted(String host, NodeId ingress, int bytes) {
+        hasSeveralHosts |= sliceHost != null && !sliceHost.equals(host);
+        sliceHost = host;
         Share share = slice.computeIfAbsent(ingress, _ -> new Share());
         share.commands++;
         share.bytes += bytes;
@@ -63,6 +72,7 @@ final class TrafficWatch {
     /** An attempt came to nothing; not again at once. */
     void onFailed(long now) {
         row = 0;
+        refusing = favourite;
         notBeforeNanos = Math.max(notBeforeNanos, now + settings.dwellMin().toNanos());
     }
 
@@ -72,8 +82,10 @@ final class TrafficWatch {
             return null;
         }
         sliceNanos = now;
-        NodeId busiest = clearMajority();
+        NodeId busiest = candidate();
         slice.clear();
+        sliceHost = null;
+        hasSeveralHosts = false;
         row = busiest != null && busiest.equals(favourite) ? row + 1 : 1;
         favourite = busiest;
         boolean isDue =
@@ -85,7 +97,7 @@ final class TrafficWatch {
         return isDue ? busiest : null;
     }
 
-    private @Nullable NodeId clearMajority() {
+    private @Nullable NodeId candidate() {
         long commands = 0;
         long bytes = 0;
         for (Share share : slice.values()) {
@@ -102,7 +114,14 @@ final class TrafficWatch {
                 return entry.getKey();
             }
         }
-        return null;
+        if (hasSeveralHosts || slice.containsKey(self)) {
+            return null;
+        }
+        // The lowest id, not the busiest node, so that the choice holds from slice to slice.
+        return slice.keySet().stream()
+                .filter(node -> !node.equals(refusing))
+                .findFirst()
+                .orElse(null);
     }
 
     /** How long the volume should stay where it goes now. */
