@@ -92,6 +92,7 @@ final class HostCommand {
                                                 mutualSecretFile == null
                                                         ? null
                                                         : SecretFile.read(mutualSecretFile)));
+        warnOfNvme(connection, json);
         connection.print(
                 json,
                 () ->
@@ -121,9 +122,23 @@ final class HostCommand {
                                 remove ? "DELETE" : "PUT",
                                 PATH + ApiClient.segment(host) + "/nqns/" + ApiClient.segment(nqn),
                                 null);
+        warnOfNvme(connection, json);
         connection.print(
                 json,
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
+    }
+
+    /** An NQN cannot prove a CHAP secret, and must not be a way around it. */
+    private static void warnOfNvme(Connection connection, JsonNode host) {
+        String name = host.path("name").asString("");
+        boolean usesNvme = name.startsWith("nqn.") || !host.path("nqns").isEmpty();
+        if (usesNvme && !host.path("chap").asString("NONE").equals("NONE")) {
+            connection.warn(
+                    "host "
+                            + name
+                            + " has a CHAP secret, so its next NVMe connection is refused and it loses"
+                            + " its NVMe disks; undo this, or make the NQN a host of its own");
+        }
     }
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")

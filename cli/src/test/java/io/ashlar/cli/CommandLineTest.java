@@ -475,6 +475,20 @@ class CommandLineTest {
         assertThat(out.toString()).contains("must log in by CHAP").doesNotContain("horse");
     }
 
+    /** Protects a host's NVMe disks from vanishing at its next reconnect without a word. */
+    @Test
+    void chapWarnsWhenItLocksOutAnNvmeHost() throws IOException {
+        String secret = file("correct-horse-1\n");
+        answers.put("/v1/hosts/plain/chap", "{\"name\": \"plain\", \"chap\": \"ONE_WAY\"}");
+        assertThat(ashlar("host", "chap", "plain", "--secret-file", secret, "--api", api)).isZero();
+        assertThat(err.toString()).isEmpty();
+        answers.put(
+                "/v1/hosts/h/chap",
+                "{\"name\": \"h\", \"chap\": \"ONE_WAY\", \"nqns\": [\"nqn.a\"]}");
+        assertThat(ashlar("host", "chap", "h", "--secret-file", secret, "--api", api)).isZero();
+        assertThat(err.toString()).contains("warning", "loses its NVMe disks");
+    }
+
     /** Protects what is asked of a pool on its way to the node, and what is left to it. */
     @Test
     void poolsAreCreatedAndListed() {
