@@ -1,5 +1,6 @@
 package io.ashlar.nvme;
 
+import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.controller.ControllerLimits;
 import io.ashlar.nvme.controller.Controllers;
 import io.ashlar.nvme.controller.TargetContext;
@@ -17,11 +18,19 @@ import java.util.List;
  */
 public final class NvmeTarget implements AutoCloseable {
     private static final int QUEUE_ENTRIES_MAX = 128;
-    private static final int QUEUES_MAX = 64;
+
+    /** A controller's queues share one event loop, so more would only use up connections. */
+    private static final int QUEUES_MAX = 4;
+
+    /** Controllers that must fit: 256 hosts on two fabrics. */
+    private static final int CONTROLLERS = 512;
+
     private static final int CAPSULE_BYTES_MAX = 8 * 1024;
-    private static final int TRANSFER_BYTES_MAX = 256 * 1024;
+
+    /** MAXH2CDATA covers the largest command: Linux 5.10 answers any R2T with a single PDU. */
+    private static final int TRANSFER_BYTES_MAX = 4096 << IdentifyController.MDTS;
+
     private static final int CONNECT_SECONDS = 10;
-    private static final int HALF_OPEN_MAX = 256;
     private static final String REVISION = "0.1";
 
     private final NvmeServer queues;
@@ -54,16 +63,17 @@ public final class NvmeTarget implements AutoCloseable {
                         volumes,
                         new ControllerLimits(
                                 QUEUE_ENTRIES_MAX,
-                                QUEUES_MAX,
+                                // Each also has an admin queue, and perhaps one for discovery.
+                                Math.clamp(
+                                        config.connectionsMax() / CONTROLLERS - 2, 1, QUEUES_MAX),
                                 CAPSULE_BYTES_MAX,
                                 TRANSFER_BYTES_MAX,
                                 config.inFlightBytesMax(),
                                 CONNECT_SECONDS),
                         controllers,
                         budget);
-        Places places =
-                new Places(config.connectionsMax(), Math.max(1, config.connectionsMax() * 3 / 4));
-        Places halfOpen = new Places(HALF_OPEN_MAX, HALF_OPEN_MAX / 2);
+        Places places = places(config.connectionsMax());
+        Places halfOpen = places(Math.max(1, config.connectionsMax() / 2));
         NvmeServer queues =
                 NvmeServer.start(loops, config.portals(), target, false, places, halfOpen);
         try {
@@ -75,6 +85,10 @@ public final class NvmeTarget implements AutoCloseable {
             queues.close();
             throw e;
         }
+    }
+
+    private static Places places(int max) {
+        return new Places(max, Math.max(1, max * 3 / 4));
     }
 
     /** Where queues are served; a port is the real one if 0 was configured. */

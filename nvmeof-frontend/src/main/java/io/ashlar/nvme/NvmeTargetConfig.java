@@ -26,7 +26,7 @@ public record NvmeTargetConfig(
     public static final int DISCOVERY_PORT = 8009;
 
     /** Connections that a node takes if it has enough file descriptors. */
-    public static final int CONNECTIONS_MAX = 2048;
+    public static final int CONNECTIONS_MAX = 4096;
 
     public NvmeTargetConfig {
         portals = List.copyOf(portals);

@@ -130,6 +130,12 @@ final class HostQueue implements AutoCloseable {
                 common[0], flags, ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN), data);
     }
 
+    /** For an answer that comes only after one of the target's timeouts. */
+    Pdu receivePatiently() throws IOException {
+        socket.setSoTimeout(6 * TIMEOUT_MILLIS);
+        return receive();
+    }
+
     /** Whether the controller has closed the connection. */
     boolean isClosed() throws IOException {
         try {

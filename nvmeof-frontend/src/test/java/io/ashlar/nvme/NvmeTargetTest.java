@@ -214,8 +214,8 @@ class NvmeTargetTest {
                 HostQueue queue = io(admin, false, false)) {
             volumes.error = IoError.FENCED;
             assertThat(queue.write(nsid, 0, 1, new byte[512]).status()).isEqualTo(0x300);
-            volumes.error = IoError.OVERLOADED;
-            assertThat(queue.write(nsid, 0, 1, new byte[512]).status()).isEqualTo(0x300);
+            volumes.error = IoError.OVERLOADED; // once: the command waits, and then succeeds
+            assertThat(queue.write(nsid, 0, 1, new byte[512]).status()).isZero();
             volumes.error = IoError.RESERVATION_CONFLICT;
             assertThat(queue.write(nsid, 0, 1, new byte[512]).status()).isEqualTo(0x4083);
         }

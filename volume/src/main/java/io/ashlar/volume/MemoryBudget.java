@@ -34,14 +34,28 @@ public final class MemoryBudget {
 
         /** A session that holds nothing may take all that is left: one command can always run. */
         public boolean tryTake(long bytes) {
+            if (bytes == 0) {
+                return true;
+            }
             long left = bytesMax - used.addAndGet(bytes);
-            boolean isFair = held == 0 || bytes == 0 || held + bytes <= left / 2;
+            boolean isFair = held == 0 || held + bytes <= left / 2;
             if (left >= 0 && isFair) {
                 held += bytes;
                 return true;
             }
             used.addAndGet(-bytes);
             return false;
+        }
+
+        /** For data that has arrived unasked, whether or not there is room for it. */
+        public void take(long bytes) {
+            held += bytes;
+            used.addAndGet(bytes);
+        }
+
+        /** Whether {@link #take} has exceeded the node's budget. */
+        public boolean isOverdrawn() {
+            return used.get() > bytesMax;
         }
 
         public void giveBack(long bytes) {

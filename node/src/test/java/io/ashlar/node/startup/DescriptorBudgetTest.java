@@ -16,7 +16,7 @@ final class DescriptorBudgetTest {
     @Test
     void anAmpleLimitRestrictsNothing() {
         assertThat(DescriptorBudget.divide(65_536, OPEN, 64, 24, true))
-                .isEqualTo(new DescriptorBudget(1024, 1024, 2048, 256));
+                .isEqualTo(new DescriptorBudget(1024, 1024, 4096, 256));
         assertThat(DescriptorBudget.divide(Long.MAX_VALUE, OPEN, 2, 1, false))
                 .isEqualTo(new DescriptorBudget(1024, 1024, 0, 256));
     }

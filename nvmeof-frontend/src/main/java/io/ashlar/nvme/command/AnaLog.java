@@ -13,6 +13,12 @@ public record AnaLog(long changes, List<Group> groups) {
     private static final int HEADER_BYTES = 16;
     private static final int GROUP_BYTES = 32;
 
+    /** The size that hosts derive from Identify, and may read. */
+    public static final int BYTES_MAX =
+            HEADER_BYTES
+                    + GROUP_BYTES * IdentifyController.ANA_GROUPS_MAX
+                    + 4 * IdentifyController.NAMESPACES_MAX;
+
     /** How namespaces are reached by the controller that is asked. */
     public enum State {
         OPTIMIZED(1),

@@ -3,16 +3,31 @@ package io.ashlar.nvme.command;
 import io.ashlar.common.Payload;
 
 /**
- * SMART / Health Information log page, base specification section 5.16.1.3. The array looks after
- * its own disks: it tells of spare room that is as new, and reports none of the counters.
+ * SMART / Health Information log page, base specification section 5.16.1.3. The counters are those
+ * of one controller, since its host connected.
+ *
+ * @param mediaErrors reads for which no replica was intact
  */
-public final class HealthLog {
+public record HealthLog(
+        long bytesRead, long bytesWritten, long reads, long writes, long mediaErrors) {
+    /** In kelvins. The field is mandatory, and a controller has no sensor: always 20 degrees C. */
+    private static final int TEMPERATURE = 293;
+
+    public static final int TEMPERATURE_WARNING = 343;
+    static final int TEMPERATURE_CRITICAL = 358;
+
     private static final int BYTES = 512;
-    private static final int AVAILABLE_SPARE = 3;
+    private static final long DATA_UNIT_BYTES = 1000 * 512;
 
-    private HealthLog() {}
-
-    public static Payload encode() {
-        return new Structure(BYTES).u8(AVAILABLE_SPARE, 100).done();
+    public Payload encode() {
+        return new Structure(BYTES)
+                .u16(1, TEMPERATURE)
+                .u8(3, 100) // available spare
+                .u64(32, Math.ceilDiv(bytesRead, DATA_UNIT_BYTES))
+                .u64(48, Math.ceilDiv(bytesWritten, DATA_UNIT_BYTES))
+                .u64(64, reads)
+                .u64(80, writes)
+                .u64(160, mediaErrors)
+                .done();
     }
 }

@@ -88,6 +88,7 @@ public record IdentifyController(
         data.text(768, subsystem);
         if (!isDiscovery) {
             data.u8(76, SEVERAL_PORTS_AND_CONTROLLERS_WITH_ANA);
+            data.u16(266, HealthLog.TEMPERATURE_WARNING).u16(268, HealthLog.TEMPERATURE_CRITICAL);
             data.u8(342, ANA_TRANSITION_SECONDS).u8(343, ANA_CAPABILITIES);
             data.u32(344, ANA_GROUP_MAX).u32(348, ANA_GROUPS_MAX);
             data.u8(512, 0x66).u8(513, 0x44);

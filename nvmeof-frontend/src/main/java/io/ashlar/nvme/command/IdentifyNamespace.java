@@ -26,8 +26,8 @@ public record IdentifyNamespace(
     private static final int BYTES = 4096;
     private static final int PHYSICAL_BLOCK_BYTES = 4096;
 
-    /** Atomic write fields and preferred sizes are of the namespace itself. */
-    private static final int FEATURES = 1 << 1 | 1 << 4;
+    /** Thin provisioning; atomic write fields and preferred sizes are of the namespace itself. */
+    private static final int FEATURES = 1 | 1 << 1 | 1 << 4;
 
     private static final int SHARED = 1;
 

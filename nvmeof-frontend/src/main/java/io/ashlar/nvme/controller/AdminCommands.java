@@ -1,6 +1,7 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Payload;
+import io.ashlar.nvme.command.HealthLog;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.command.IdentifyNvmController;
 import io.ashlar.nvme.command.NamespaceList;
@@ -169,11 +170,11 @@ final class AdminCommands {
             case ASYNCHRONOUS_EVENTS ->
                     command.succeed(Integer.toUnsignedLong(controller.events().configuration()));
             case KEEP_ALIVE_TIMER -> command.succeed(controller.keepAliveMillis());
-            case ARBITRATION,
-                    POWER_MANAGEMENT,
-                    TEMPERATURE_THRESHOLD,
-                    ERROR_RECOVERY,
-                    WRITE_ATOMICITY ->
+            case TEMPERATURE_THRESHOLD -> {
+                boolean isUpper = (entry.dword11() >>> 20 & 0x03) == 0;
+                succeedUnlessDiscovery(command, isUpper ? HealthLog.TEMPERATURE_WARNING : 0);
+            }
+            case ARBITRATION, POWER_MANAGEMENT, ERROR_RECOVERY, WRITE_ATOMICITY ->
                     succeedUnlessDiscovery(command, 0);
             case VOLATILE_WRITE_CACHE -> succeedUnlessDiscovery(command, 1);
             case NUMBER_OF_QUEUES ->

@@ -129,9 +129,8 @@ final class AsyncEvents {
 
     private void tell() {
         for (Kind kind : List.copyOf(pending)) {
-            if (!isEnabled(kind)) {
-                pending.remove(kind);
-            } else if (!told.contains(kind) && !requests.isEmpty()) {
+            // One that is not enabled stays pending: Linux reads the ANA log before it enables any.
+            if (isEnabled(kind) && !told.contains(kind) && !requests.isEmpty()) {
                 send(kind);
             }
         }

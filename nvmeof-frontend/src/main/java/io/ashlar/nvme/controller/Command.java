@@ -28,9 +28,6 @@ final class Command {
     private static final long NOT_SUBMITTED = -1;
     private static final byte[] NONE = {};
 
-    /** How long the host waits before it hears that it is to try again. */
-    private static final long BUSY_NANOS = 100_000_000;
-
     private final Queue queue;
     private final SubmissionEntry entry;
     private final long stamp;
@@ -38,9 +35,6 @@ final class Command {
     private @Nullable ArrivalSums sums;
     private int arrived;
     private boolean isInCapsule;
-
-    /** There was no place for what the capsule held. */
-    private boolean isCrowdedOut;
 
     private boolean isTransferring;
     private int transferTag;
@@ -55,6 +49,7 @@ final class Command {
 
     private int credit;
     private long submitted = NOT_SUBMITTED;
+    private boolean isRunning;
     private boolean over;
     private int endStatus = Status.SUCCESS;
 
@@ -93,13 +88,12 @@ final class Command {
             dataStatus = Status.SGL_OFFSET_INVALID;
         } else if (entry.sglLength() != bytes) {
             dataStatus = Status.DATA_LENGTH_INVALID;
-        } else if (queue.credit().tryTake(bytes)) {
+        } else {
+            queue.credit().takeAnyway(bytes);
             credited(bytes);
             useBuffer(bytes);
             area.use(buffer, 0, sums);
             return;
-        } else {
-            isCrowdedOut = true;
         }
         area.skip();
     }
@@ -127,8 +121,6 @@ final class Command {
         long offered = entry.sglLength();
         if (dataStatus != 0) {
             fail(dataStatus);
-        } else if (isCrowdedOut) {
-            busy();
         } else if (offered < bytesMin || offered > bytesMax) {
             fail(Status.DATA_LENGTH_INVALID);
         } else if (isInCapsule) {
@@ -223,6 +215,27 @@ final class Command {
 
     /** Does an I/O; {@code done} runs if it succeeds, else the command ends. */
     void submit(IoRequest request, Consumer<IoResult> done) {
+        setRunning(true);
+        Backlog backlog = queue.backlog();
+        if (backlog.hasLine(request.volume())) {
+            backlog.append(
+                    request.volume(), attempt(request, done, backlog.nextOrder(), backlog.now()));
+        } else {
+            send(request, done, backlog.nextOrder(), backlog.now());
+        }
+    }
+
+    private Backlog.Attempt attempt(
+            IoRequest request, Consumer<IoResult> done, long order, long since) {
+        return new Backlog.Attempt(
+                this,
+                order,
+                since,
+                () -> send(request, done, order, since),
+                () -> fail(ErrorMapping.status(IoError.OVERLOADED)));
+    }
+
+    private void send(IoRequest request, Consumer<IoResult> done, long order, long since) {
         submitted =
                 queue.host()
                         .submit(
@@ -230,19 +243,40 @@ final class Command {
                                 stamp,
                                 result -> {
                                     submitted = NOT_SUBMITTED;
-                                    if (!over) {
-                                        onResult(result, done);
+                                    if (over) {
+                                        return;
+                                    }
+                                    if (result instanceof IoResult.Failed(var error)
+                                            && error == IoError.OVERLOADED) {
+                                        queue.backlog()
+                                                .onOverloaded(
+                                                        request.volume(),
+                                                        attempt(request, done, order, since));
+                                    } else {
+                                        onResult(request, result, done);
                                     }
                                 });
     }
 
-    private void onResult(IoResult result, Consumer<IoResult> done) {
-        if (!(result instanceof IoResult.Failed(var error))) {
-            done.accept(result);
-        } else if (error == IoError.OVERLOADED) {
-            busy();
-        } else {
+    private void onResult(IoRequest request, IoResult result, Consumer<IoResult> done) {
+        setRunning(false);
+        controller().counters().count(request, result);
+        if (result instanceof IoResult.Failed(var error)) {
             fail(ErrorMapping.status(error));
+        } else {
+            done.accept(result);
+        }
+        queue.backlog().onCompleted(request.volume());
+    }
+
+    private void setRunning(boolean runs) {
+        if (runs != isRunning) {
+            isRunning = runs;
+            if (runs) {
+                queue.credit().onStarted();
+            } else {
+                queue.credit().onFinished();
+            }
         }
     }
 
@@ -273,13 +307,6 @@ final class Command {
         });
     }
 
-    /** There is too much to do. The host tries again, but not at once. */
-    private void busy() {
-        controller()
-                .shard()
-                .schedule(BUSY_NANOS, () -> fail(ErrorMapping.status(IoError.OVERLOADED)));
-    }
-
     private void end(Runnable how) {
         if (over) {
             return;
@@ -301,6 +328,7 @@ final class Command {
             afterData = null;
             ending = null;
             queue.forget(this);
+            setRunning(false);
             int bytes = credit;
             credit = 0;
             queue.credit().giveBack(bytes);

@@ -34,6 +34,7 @@ final class Controller {
     private final Registers registers;
     private final Namespaces namespaces;
     private final AsyncEvents events = new AsyncEvents();
+    private final IoCounters counters = new IoCounters();
     private final SortedMap<Integer, Queue> queues = new TreeMap<>();
     private @Nullable Association association;
     private int id;
@@ -66,6 +67,8 @@ final class Controller {
     void begin(int controllerId, @Nullable Association established) {
         id = controllerId;
         association = established;
+        // Changes are reported from now on; those since the Connect arrived were not.
+        namespaces.reload();
     }
 
     TargetContext target() {
@@ -118,6 +121,10 @@ final class Controller {
 
     AsyncEvents events() {
         return events;
+    }
+
+    IoCounters counters() {
+        return counters;
     }
 
     boolean hasEnded() {

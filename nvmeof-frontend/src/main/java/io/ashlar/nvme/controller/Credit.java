@@ -7,6 +7,10 @@ import java.util.ArrayDeque;
 /**
  * Memory for data of one connection's commands, of its own and of the node's. Who asks for more
  * than there is waits its turn; queues bound how many do. Owned by the connection's shard.
+ *
+ * <p>Data in a capsule cannot wait, so it may overdraw. Then the socket is not read while any of
+ * the connection's I/O is under way. Without such I/O it is read, since nothing else would end the
+ * pause: the memory may belong to writes whose data is further back in the stream.
  */
 final class Credit {
     /** Others give memory back without a word; so it is asked for again after this. */
@@ -21,6 +25,9 @@ final class Credit {
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     private long used;
     private boolean isAsking;
+    private int running;
+    private boolean isOverdrawn;
+    private boolean isPaused;
 
     Credit(long bytesMax, MemoryBudget.Share memory, Effects effects, Shard shard) {
         this.bytesMax = bytesMax;
@@ -30,7 +37,7 @@ final class Credit {
     }
 
     /** Takes it only if it is there at once. */
-    boolean tryTake(int bytes) {
+    private boolean tryTake(int bytes) {
         // one command always fits, however large
         boolean fits = effects.isWritable() && (used == 0 || used + bytes <= bytesMax);
         if (!fits || !memory.tryTake(bytes)) {
@@ -38,6 +45,35 @@ final class Credit {
         }
         used += bytes;
         return true;
+    }
+
+    /** Takes it for data that is arriving now. */
+    void takeAnyway(int bytes) {
+        if (!tryTake(bytes)) {
+            memory.take(bytes);
+            used += bytes;
+            isOverdrawn = true;
+        }
+    }
+
+    /** An I/O begins; it ends without anything further from the host. */
+    void onStarted() {
+        running++;
+        pace();
+    }
+
+    void onFinished() {
+        running--;
+        pace();
+    }
+
+    private void pace() {
+        isOverdrawn = isOverdrawn && (used > bytesMax || memory.isOverdrawn());
+        boolean pauses = isOverdrawn && running > 0;
+        if (pauses != isPaused) {
+            isPaused = pauses;
+            effects.pauseReading(pauses);
+        }
     }
 
     /** Takes it, now or when it is there, and runs {@code next} then. */
@@ -54,6 +90,7 @@ final class Credit {
     void giveBack(int bytes) {
         used -= bytes;
         memory.giveBack(bytes);
+        pace();
         admit();
     }
 

@@ -15,6 +15,9 @@ public interface Effects {
     /** Closes the transport once all that was sent is out; nothing is read any more. */
     void close();
 
+    /** Stops or resumes reading the socket. What was read already is still decoded. */
+    void pauseReading(boolean isPaused);
+
     /** Whether what was sent leaves at the pace at which it comes. */
     boolean isWritable();
 

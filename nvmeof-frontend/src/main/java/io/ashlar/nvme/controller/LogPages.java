@@ -1,9 +1,9 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Payload;
+import io.ashlar.nvme.command.AnaLog;
 import io.ashlar.nvme.command.EffectsLog;
 import io.ashlar.nvme.command.FirmwareLog;
-import io.ashlar.nvme.command.HealthLog;
 import io.ashlar.nvme.command.NamespaceList;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
@@ -36,7 +36,9 @@ final class LogPages {
         long offset = Integer.toUnsignedLong(entry.dword12()) | (long) entry.dword13() << 32;
         if (log == null) {
             command.fail(Status.INVALID_LOG_PAGE);
-        } else if (offset < 0 || offset % 4 != 0 || offset > log.length()) {
+        } else if (offset < 0
+                || offset % 4 != 0
+                || offset > (page == ANA ? AnaLog.BYTES_MAX : log.length())) {
             command.fail(Status.INVALID_FIELD);
         } else if (bytes > entry.sglLength() || bytes > IoCommands.BYTES_MAX) {
             command.fail(Status.DATA_LENGTH_INVALID);
@@ -46,7 +48,9 @@ final class LogPages {
             }
             // what is behind its end is zero
             byte[] data = new byte[(int) bytes];
-            log.copyTo((int) offset, data, 0, (int) Math.min(bytes, log.length() - offset));
+            if (offset < log.length()) {
+                log.copyTo((int) offset, data, 0, (int) Math.min(bytes, log.length() - offset));
+            }
             command.succeedWith(Payload.of(data));
         }
     }
@@ -71,7 +75,7 @@ final class LogPages {
                             SUPPORTED, ERRORS, HEALTH, FIRMWARE, CHANGED_NAMESPACES, EFFECTS, ANA);
             // no status says that there is more to be found here
             case ERRORS -> Payload.zeros(ERROR_BYTES);
-            case HEALTH -> HealthLog.encode();
+            case HEALTH -> controller.counters().log().encode();
             case FIRMWARE -> FirmwareLog.encode(controller.target().revision());
             case CHANGED_NAMESPACES ->
                     NamespaceList.encodeChanged(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Namespaces {
     private final VolumeService volumes;
     private final String host;
-    private SortedMap<Integer, VolumeInfo> byId;
+    private SortedMap<Integer, VolumeInfo> byId = new TreeMap<>();
 
     /** Changed since the host has asked for that last. */
     private final SortedSet<Integer> changed = new TreeSet<>();
@@ -35,8 +35,12 @@ final class Namespaces {
     Namespaces(VolumeService volumes, String host) {
         this.volumes = volumes;
         this.host = host;
-        this.byId = look();
-        this.anaGroups = group();
+    }
+
+    /** Takes the present state as the one that the host has yet to see. */
+    void reload() {
+        byId = look();
+        anaGroups = group();
     }
 
     private SortedMap<Integer, VolumeInfo> look() {

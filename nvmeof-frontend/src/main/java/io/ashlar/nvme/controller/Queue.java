@@ -28,6 +28,7 @@ final class Queue {
     private final boolean hasDataDigest;
     private final Effects effects;
     private final Credit credit;
+    private final Backlog backlog;
     private final Consumer<String> drop;
     private final @Nullable HostConnection host;
     private final IntObjectHashMap<Command> commands = new IntObjectHashMap<>();
@@ -59,6 +60,7 @@ final class Queue {
         this.hasDataDigest = hasDataDigest;
         this.effects = effects;
         this.credit = credit;
+        this.backlog = new Backlog(controller.shard());
         this.drop = drop;
         this.host = host;
         onEntry(); // its connect command
@@ -82,6 +84,10 @@ final class Queue {
 
     Credit credit() {
         return credit;
+    }
+
+    Backlog backlog() {
+        return backlog;
     }
 
     HostConnection host() {

@@ -50,6 +50,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
     private Shard.@Nullable Cancellable tick;
     private boolean flushScheduled;
     private boolean closing;
+    private boolean isPaused;
     private boolean pastConnect;
 
     /**
@@ -117,7 +118,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         boolean writable = channel.isWritable();
         // who does not take answers gets no further questions in
-        channel.config().setAutoRead(writable);
+        channel.config().setAutoRead(writable && !isPaused);
         if (writable) {
             machine.onWritable();
         }
@@ -209,6 +210,12 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
             // who does not take what is left is not waited for
             shard.schedule(LINGER_NANOS, channel::close);
         }
+    }
+
+    @Override
+    public void pauseReading(boolean pauses) {
+        isPaused = pauses;
+        channel.config().setAutoRead(channel.isWritable() && !isPaused);
     }
 
     @Override

@@ -31,7 +31,7 @@ public final class NvmeServer implements AutoCloseable {
     private static final int UNSENT_BYTES_HIGH = 8 * 1024 * 1024;
 
     private static final int UNSENT_BYTES_LOW = 2 * 1024 * 1024;
-    private static final int BACKLOG = 256;
+    private static final int BACKLOG = 1024;
     private static final long CLOSE_MILLIS = 2_000;
 
     private final Listeners listeners;
