@@ -9,7 +9,8 @@ import io.ashlar.common.NodeId;
  * @param host the host by the name with which it has connected: initiator name (IQN) or host NQN,
  *     whatever other names it is known by. All associations of a host fence each other on a change
  *     of path
- * @param initiatorPort the initiator port: for iSCSI {@code name,i,0xISID}
+ * @param initiatorPort the initiator port: for iSCSI {@code name,i,0xISID}, for NVMe {@link
+ *     io.ashlar.common.reservation.Nexus#controllerPort}
  * @param ingress the node by which it enters
  */
 public record AssociationId(String host, String initiatorPort, NodeId ingress)

@@ -2,6 +2,7 @@ package io.ashlar.volume;
 
 import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.reservation.Nexus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -105,6 +106,13 @@ final class Front {
 
     static Front connect(FakeWorld world, int node, String host, int controller) {
         Front front = new Front(world, node, host, host + ",0x" + controller, false);
+        world.runUntil(() -> front.association != null);
+        return front;
+    }
+
+    /** A controller of the NVMe host with this host identifier. */
+    static Front connect(FakeWorld world, int node, String host, String hostId, int controller) {
+        Front front = new Front(world, node, host, Nexus.controllerPort(hostId, controller), false);
         world.runUntil(() -> front.association != null);
         return front;
     }

@@ -53,6 +53,16 @@ final class ReservationRules {
         if (draft.isLegacy()) {
             return ReservationVerdict.CONFLICT;
         }
+        // NVMe differs in two cases (base specification sections 8.19.3 and 8.19.4): only a
+        // registrant can unregister, and it may register again with the key that it has.
+        if (change.nexus().isNvmeHost()) {
+            if (present == null && change.newKey() == 0) {
+                return ReservationVerdict.CONFLICT;
+            }
+            if (present != null && change.key() == 0 && change.newKey() == present.key()) {
+                return ReservationVerdict.DONE;
+            }
+        }
         if (present == null) {
             if (!change.ignoreKey() && change.key() != 0) {
                 return ReservationVerdict.CONFLICT;

@@ -91,6 +91,16 @@ final class ReserveCommandsTest {
         assertThat(in(4, table).outcome()).isEqualTo("check 5/2400");
     }
 
+    @Test
+    void fullStatusNamesAnNvmeHostByItsIdentifier() {
+        String hostId = "0123456789abcdef".repeat(2);
+        var register =
+                new ReservationChange.Register(
+                        Nexus.ofNvmeHost(hostId), false, 0, 0x33, false, List.of());
+        ReservationTable table = ReservationTable.EMPTY.apply(register, List.of(1, 2)).table();
+        assertThat(hex(in(3, table))).endsWith("0000" + "00000018" + "0f00000000000000" + hostId);
+    }
+
     /** Protects what is asked for: keys, types, flags and other ports come out as sent. */
     @Test
     void parameterListsBecomeChanges() {

@@ -320,7 +320,7 @@ final class AssociationPort implements Association {
     }
 
     private Nexus nexus() {
-        return new Nexus(id.initiatorPort(), context.post().self().node().value());
+        return Nexus.of(id.initiatorPort(), context.post().self().node().value());
     }
 
     private LegacyReservation legacy() {

@@ -194,7 +194,7 @@ final class OwnedPart {
 
     /** Who it is of, for reservations. */
     Nexus nexus() {
-        return new Nexus(message.initiatorPort(), from.node().value());
+        return Nexus.of(message.initiatorPort(), from.node().value());
     }
 
     LegacyReservation session() {

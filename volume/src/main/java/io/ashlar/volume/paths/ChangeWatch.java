@@ -148,7 +148,7 @@ public final class ChangeWatch {
             if (before == null || after == null) {
                 continue;
             }
-            Nexus nexus = new Nexus(id.initiatorPort(), self.node().value());
+            Nexus nexus = Nexus.of(id.initiatorPort(), self.node().value());
             if (after.reservations().protection().numberFor(nexus)
                     > before.reservations().protection().number()) {
                 tell.accept(new AssociationEvent.ProtectionChanged(volume.id()));

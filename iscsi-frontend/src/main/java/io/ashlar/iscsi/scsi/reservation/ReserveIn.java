@@ -94,7 +94,7 @@ public final class ReserveIn {
         Reservation held = table.reservation();
         for (Map.Entry<Nexus, Registration> each : table.registrations().entrySet()) {
             byte[] descriptor = new byte[STATUS_BYTES];
-            byte[] transportId = TransportIds.encode(each.getKey().initiatorPort());
+            byte[] transportId = TransportIds.encode(each.getKey());
             Cdb.put64(descriptor, 0, each.getValue().key());
             if (held != null && table.isHolder(each.getKey())) {
                 descriptor[12] = R_HOLDER;

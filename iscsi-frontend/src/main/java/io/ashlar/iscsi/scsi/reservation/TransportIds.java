@@ -1,6 +1,7 @@
 package io.ashlar.iscsi.scsi.reservation;
 
 import io.ashlar.common.InitiatorName;
+import io.ashlar.common.reservation.Nexus;
 import io.ashlar.iscsi.login.InitiatorNames;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TransportIds {
     private static final int PORT_FORMAT_ISCSI = 0x45;
+    private static final int NO_SPECIFIC_PROTOCOL = 0x0F;
     private static final int HEADER_BYTES = 4;
     private static final int BYTES_MIN = 24;
 
@@ -25,6 +27,18 @@ public final class TransportIds {
     private static final int ISID_DIGITS = 12;
 
     private TransportIds() {}
+
+    /** SPC-4 has none for an NVMe host: it gets "no specific protocol" and its host identifier. */
+    static byte[] encode(Nexus registrant) {
+        if (!registrant.isNvmeHost()) {
+            return encode(registrant.initiatorPort());
+        }
+        byte[] hostId = registrant.nvmeHostId();
+        byte[] bytes = new byte[BYTES_MIN];
+        bytes[0] = NO_SPECIFIC_PROTOCOL;
+        System.arraycopy(hostId, 0, bytes, BYTES_MIN - hostId.length, hostId.length);
+        return bytes;
+    }
 
     public static byte[] encode(String initiatorPort) {
         byte[] name = initiatorPort.getBytes(StandardCharsets.UTF_8);
