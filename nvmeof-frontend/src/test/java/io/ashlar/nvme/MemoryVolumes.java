@@ -6,6 +6,9 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.AccessKind;
+import io.ashlar.common.reservation.Nexus;
+import io.ashlar.common.reservation.Notice;
+import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
@@ -43,7 +46,7 @@ final class MemoryVolumes implements VolumeService {
     static final NodeId HERE = new NodeId(1);
     static final NodeId THERE = new NodeId(2);
 
-    private record Told(Shard shard, Consumer<AssociationEvent> listener) {}
+    private record Told(AssociationId id, Shard shard, Consumer<AssociationEvent> listener) {}
 
     /** An I/O queue, and the shard on which its proof may be used. */
     record Opened(Shard shard, ConnectionProof.OutOfBand proof) {}
@@ -51,6 +54,9 @@ final class MemoryVolumes implements VolumeService {
     final List<Opened> connections = new CopyOnWriteArrayList<>();
     final Map<VolumeId, byte[]> contents = new ConcurrentHashMap<>();
     final List<AssociationId> associated = new CopyOnWriteArrayList<>();
+    final List<IoRequest> requests = new CopyOnWriteArrayList<>();
+    final List<Long> delivered = new CopyOnWriteArrayList<>();
+    private final Map<VolumeId, ReservationTable> tables = new ConcurrentHashMap<>();
     private final SortedMap<Integer, VolumeInfo> volumes = new TreeMap<>();
     private final List<Told> told = new CopyOnWriteArrayList<>();
     private final Map<String, ChapSecrets> secrets = new ConcurrentHashMap<>();
@@ -136,8 +142,48 @@ final class MemoryVolumes implements VolumeService {
             Shard shard,
             Consumer<Association> done) {
         associated.add(id);
-        told.add(new Told(shard, listener));
+        told.add(new Told(id, shard, listener));
         shard.execute(() -> done.accept(new MemoryAssociation(id, shard)));
+    }
+
+    ReservationTable table(VolumeId volume) {
+        return tables.getOrDefault(volume, ReservationTable.EMPTY);
+    }
+
+    /** Applies the real rules, and notifies the associations that they name. */
+    synchronized IoResult change(VolumeId volume, ReservationChange change) {
+        ReservationTable before = table(volume);
+        ReservationTable.Result result = before.apply(change, List.of(1, 2));
+        tables.put(volume, result.table());
+        for (Told each : told) {
+            Notice notice = result.table().notices().get(nexus(each.id));
+            if (notice != null && notice.number() > before.noticeCount()) {
+                var event = new AssociationEvent.ReservationsChanged(volume, notice.kind());
+                each.shard.execute(() -> each.listener.accept(event));
+            }
+        }
+        return switch (result.verdict()) {
+            case DONE -> IoResult.DONE;
+            case CONFLICT -> new IoResult.Failed(IoError.RESERVATION_CONFLICT);
+            default -> new IoResult.Failed(IoError.INVALID_RESERVATION);
+        };
+    }
+
+    private static Nexus nexus(AssociationId id) {
+        return Nexus.of(id.initiatorPort(), id.ingress().value());
+    }
+
+    private synchronized IoResult admit(AssociationId sender, IoRequest request) {
+        requests.add(request);
+        AccessKind kind =
+                switch (request) {
+                    case IoRequest.Read _ -> AccessKind.READ;
+                    case IoRequest.ChangeReservations _ -> AccessKind.OTHER;
+                    default -> AccessKind.WRITE;
+                };
+        return table(request.volume()).permits(nexus(sender), kind)
+                ? apply(request)
+                : new IoResult.Failed(IoError.RESERVATION_CONFLICT);
     }
 
     private IoResult apply(IoRequest request) {
@@ -161,6 +207,15 @@ final class MemoryVolumes implements VolumeService {
                 Arrays.fill(bytes, (int) offset, (int) (offset + length), (byte) 0);
                 yield IoResult.DONE;
             }
+            case IoRequest.CompareAndWrite(var volume, long offset, var compared, var data) -> {
+                int at = (int) offset;
+                byte[] found = Arrays.copyOfRange(bytes, at, at + compared.length());
+                int differing = Arrays.mismatch(found, compared.toByteArray());
+                yield differing >= 0
+                        ? new IoResult.Miscompared(differing)
+                        : apply(new IoRequest.Write(volume, offset, data, true));
+            }
+            case IoRequest.ChangeReservations(var volume, var change) -> change(volume, change);
             case IoRequest.Flush _ -> IoResult.DONE;
             default -> throw new AssertionError(request + " is not sent over NVMe");
         };
@@ -236,7 +291,7 @@ final class MemoryVolumes implements VolumeService {
 
         @Override
         public void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done) {
-            throw new AssertionError();
+            shard.execute(() -> done.accept(Optional.of(table(volume))));
         }
 
         @Override
@@ -283,13 +338,15 @@ final class MemoryVolumes implements VolumeService {
                 long number = ++numbers;
                 pending.put(number, done);
                 if (!isStuck || !(request instanceof IoRequest.Write)) {
-                    shard.execute(() -> answer(number, apply(request)));
+                    shard.execute(() -> answer(number, admit(id, request)));
                 }
                 return number;
             }
 
             @Override
-            public void delivered(long command) {}
+            public void delivered(long command) {
+                delivered.add(command);
+            }
 
             @Override
             public void closed() {

@@ -198,9 +198,9 @@ class NvmeTargetTest {
             assertThat(queue.read(nsid, 0, 2049, 2049 * 512).code()).isEqualTo(0x002);
             assertThat(queue.read(nsid, 0, 2, 512).code()).isEqualTo(0x00F);
             assertThat(queue.write(nsid, 0, 2, new byte[512]).code()).isEqualTo(0x00F);
-            // Reservation Register and Copy are to come
-            assertThat(queue.command(HostQueue.entry(0x0D, nsid), NONE, 0).code()).isEqualTo(0x001);
-            assertThat(queue.command(HostQueue.entry(0x19, nsid), NONE, 0).code()).isEqualTo(0x001);
+            // Write Uncorrectable and Zone Append
+            assertThat(queue.command(HostQueue.entry(0x04, nsid), NONE, 0).code()).isEqualTo(0x001);
+            assertThat(queue.command(HostQueue.entry(0x7D, nsid), NONE, 0).code()).isEqualTo(0x001);
             assertThat(admin.command(HostQueue.entry(0x10, 0), NONE, 0).code()).isEqualTo(0x001);
             assertThat(admin.log(0x0D, 512).code()).isEqualTo(0x109);
             assertThat(admin.identify(0x14, 0).code()).isEqualTo(0x002);

@@ -22,10 +22,19 @@ public final class EffectsLog {
         Opcodes.KEEP_ALIVE
     };
 
-    private static final int[] READING = {Opcodes.FLUSH, Opcodes.READ, Opcodes.COMPARE};
+    private static final int[] READING = {
+        Opcodes.FLUSH,
+        Opcodes.READ,
+        Opcodes.COMPARE,
+        Opcodes.VERIFY,
+        Opcodes.RESERVATION_REGISTER,
+        Opcodes.RESERVATION_REPORT,
+        Opcodes.RESERVATION_ACQUIRE,
+        Opcodes.RESERVATION_RELEASE
+    };
 
     private static final int[] WRITING = {
-        Opcodes.WRITE, Opcodes.WRITE_ZEROES, Opcodes.DATASET_MANAGEMENT
+        Opcodes.WRITE, Opcodes.WRITE_ZEROES, Opcodes.DATASET_MANAGEMENT, Opcodes.COPY
     };
 
     private EffectsLog() {}

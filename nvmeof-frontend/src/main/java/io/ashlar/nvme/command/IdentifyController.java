@@ -69,6 +69,10 @@ public record IdentifyController(
 
     private static final int COMPARE_DATASET_MANAGEMENT_WRITE_ZEROES = 1 | 1 << 2 | 1 << 3;
 
+    private static final int RESERVATIONS_VERIFY_COPY = 1 << 5 | 1 << 7 | 1 << 8;
+    private static final int FUSED_COMPARE_AND_WRITE = 1;
+    private static final int COPY_FORMAT_0 = 1;
+
     /** Namespaces say themselves if they have no cache; a flush is of one namespace. */
     private static final int VOLATILE_CACHE = 1 | 2 << 1;
 
@@ -92,7 +96,9 @@ public record IdentifyController(
             data.u8(342, ANA_TRANSITION_SECONDS).u8(343, ANA_CAPABILITIES);
             data.u32(344, ANA_GROUP_MAX).u32(348, ANA_GROUPS_MAX);
             data.u8(512, 0x66).u8(513, 0x44);
-            data.u32(516, NAMESPACE_ID_MAX).u16(520, COMPARE_DATASET_MANAGEMENT_WRITE_ZEROES);
+            data.u32(516, NAMESPACE_ID_MAX);
+            data.u16(520, COMPARE_DATASET_MANAGEMENT_WRITE_ZEROES | RESERVATIONS_VERIFY_COPY);
+            data.u16(522, FUSED_COMPARE_AND_WRITE).u16(534, COPY_FORMAT_0);
             data.u8(525, VOLATILE_CACHE).u32(540, NAMESPACES_MAX);
             data.u32(1792, (SubmissionEntry.BYTES + capsuleBytesMax) / 16);
             data.u32(1796, CompletionEntry.BYTES / 16);

@@ -23,6 +23,12 @@ public record IdentifyNamespace(
         int atomicBytes,
         boolean isProtected,
         boolean hasCache) {
+    /** Most source ranges of one Copy (MSRC). */
+    public static final int COPY_RANGES_MAX = 128;
+
+    /** Most data of one Copy (MCL), and of one of its ranges (MSSRL). */
+    public static final int COPY_BYTES_MAX = 1 << 20;
+
     private static final int BYTES = 4096;
     private static final int PHYSICAL_BLOCK_BYTES = 4096;
 
@@ -30,6 +36,9 @@ public record IdentifyNamespace(
     private static final int FEATURES = 1 | 1 << 1 | 1 << 4;
 
     private static final int SHARED = 1;
+
+    /** RESCAP: persistence, all six types, and Ignore Existing Key as of revision 1.3. */
+    private static final int RESERVATION_CAPABILITIES = 0xFF;
 
     /** Deallocated blocks read as zeros, and Write Zeroes can deallocate. */
     private static final int DEALLOCATED_READS_ZEROS = 0x01 | 0x08;
@@ -55,6 +64,8 @@ public record IdentifyNamespace(
         data.u64(48, blocks * blockBytes);
         data.u16(64, physicalBlocks).u16(66, physicalBlocks);
         data.u16(68, physicalBlocks).u16(70, physicalBlocks);
+        data.u8(31, RESERVATION_CAPABILITIES).u8(80, COPY_RANGES_MAX - 1);
+        data.u16(74, COPY_BYTES_MAX / blockBytes).u32(76, COPY_BYTES_MAX / blockBytes);
         data.u32(92, anaGroup).u8(99, isProtected ? 1 : 0);
         data.bytes(104, nguid(identity));
         data.u8(130, Integer.numberOfTrailingZeros(blockBytes));
@@ -66,6 +77,7 @@ public record IdentifyNamespace(
         return new Structure(BYTES)
                 .u8(0, hasCache ? 0 : NO_CACHE)
                 .u8(1, SHARED)
+                .u8(2, RESERVATION_CAPABILITIES)
                 .u32(4, anaGroup)
                 .u8(8, isProtected ? 1 : 0)
                 .u8(14, READY)

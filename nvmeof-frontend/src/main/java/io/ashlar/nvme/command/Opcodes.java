@@ -18,6 +18,14 @@ public final class Opcodes {
     public static final int COMPARE = 0x05;
     public static final int WRITE_ZEROES = 0x08;
     public static final int DATASET_MANAGEMENT = 0x09;
+    public static final int VERIFY = 0x0C;
+    public static final int COPY = 0x19;
+
+    // base specification section 7
+    public static final int RESERVATION_REGISTER = 0x0D;
+    public static final int RESERVATION_REPORT = 0x0E;
+    public static final int RESERVATION_ACQUIRE = 0x11;
+    public static final int RESERVATION_RELEASE = 0x15;
 
     /** All of Fabrics; the type says which, base specification section 6. */
     public static final int FABRICS = 0x7F;

@@ -179,6 +179,8 @@ final class AdminCommands {
             case VOLATILE_WRITE_CACHE -> succeedUnlessDiscovery(command, 1);
             case NUMBER_OF_QUEUES ->
                     succeedUnlessDiscovery(command, queues(controller.queuesMax()));
+            case ReservationFeatures.NOTIFICATION_MASK, ReservationFeatures.PERSISTENCE ->
+                    ReservationFeatures.get(command);
             case HOST_IDENTIFIER -> {
                 if ((entry.dword11() & 1) == 0 || entry.sglLength() < HOST_IDENTIFIER_BYTES) {
                     command.fail(Status.INVALID_FIELD); // it has 128 bits
@@ -220,6 +222,8 @@ final class AdminCommands {
                 controller.keepAlive(Integer.toUnsignedLong(value));
                 command.succeed();
             }
+            case ReservationFeatures.NOTIFICATION_MASK, ReservationFeatures.PERSISTENCE ->
+                    ReservationFeatures.set(command);
             case NUMBER_OF_QUEUES -> {
                 int wanted = Math.min(value & 0xFFFF, value >>> 16) + 1;
                 if (controller.isDiscovery() || wanted > 0xFFFF) {

@@ -17,6 +17,7 @@ import java.util.Set;
  */
 final class AsyncEvents {
     private static final int NOTICE = 2;
+    private static final int IO_COMMAND_SPECIFIC = 6;
 
     /** A host that leaves a ping unanswered for so long is not pinged until it answers. */
     private static final int PING_SECONDS_MAX = 3;
@@ -25,7 +26,10 @@ final class AsyncEvents {
     enum Kind {
         NAMESPACES(0x00, LogPages.CHANGED_NAMESPACES, 8),
         ANA(0x03, LogPages.ANA, 11),
-        DISCOVERY(0xF0, LogPages.DISCOVERY, 31);
+        DISCOVERY(0xF0, LogPages.DISCOVERY, 31),
+
+        /** Masked by its own feature, not by a bit of the event configuration. */
+        RESERVATION(0x00, LogPages.RESERVATION, -1);
 
         private final int information;
         private final int page;
@@ -146,12 +150,13 @@ final class AsyncEvents {
     }
 
     private boolean isEnabled(Kind kind) {
-        return (configuration & 1 << kind.bit) != 0;
+        return kind == Kind.RESERVATION || (configuration & 1 << kind.bit) != 0;
     }
 
     private void send(Kind kind) {
         pending.remove(kind);
         told.add(kind);
-        requests.remove().succeed(NOTICE | (long) kind.information << 8 | (long) kind.page << 16);
+        int type = kind == Kind.RESERVATION ? IO_COMMAND_SPECIFIC : NOTICE;
+        requests.remove().succeed(type | (long) kind.information << 8 | (long) kind.page << 16);
     }
 }

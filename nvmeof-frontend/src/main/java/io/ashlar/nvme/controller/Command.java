@@ -12,6 +12,7 @@ import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +48,14 @@ final class Command {
     /** The end, held back until the host has sent what it was asked for. */
     private @Nullable Runnable ending;
 
+    private @Nullable IntConsumer onFailure;
+
+    /** How often its host had been preempted when it arrived. */
+    private final long preemptions;
+
     private int credit;
     private long submitted = NOT_SUBMITTED;
+    private long answered = NOT_SUBMITTED;
     private boolean isRunning;
     private boolean over;
     private int endStatus = Status.SUCCESS;
@@ -57,6 +64,7 @@ final class Command {
         this.queue = queue;
         this.entry = entry;
         this.stamp = stamp;
+        this.preemptions = queue.controller().reservationNotices().preemptions();
     }
 
     SubmissionEntry entry() {
@@ -187,6 +195,18 @@ final class Command {
         return Payload.of(buffer, sums);
     }
 
+    /**
+     * Takes a small amount of received data, and returns its credit. A command that waits for more
+     * credit, or for another command, must hold none.
+     */
+    Payload detachReceived() {
+        Payload data = received();
+        int bytes = credit;
+        credit = 0;
+        queue.credit().giveBack(bytes);
+        return data;
+    }
+
     /** Called by {@link Credit}: that much is this command's, until it is over. */
     void credited(int bytes) {
         credit += bytes;
@@ -206,6 +226,11 @@ final class Command {
 
     long submittedNumber() {
         return submitted;
+    }
+
+    /** The volume's number of the I/O that was answered last. */
+    long answeredNumber() {
+        return answered;
     }
 
     /** Whether it has ended so, and the host was told. */
@@ -236,12 +261,17 @@ final class Command {
     }
 
     private void send(IoRequest request, Consumer<IoResult> done, long order, long since) {
+        if (controller().reservationNotices().isPreempted(request, preemptions)) {
+            fail(Status.ABORTED_PREEMPTED);
+            return;
+        }
         submitted =
                 queue.host()
                         .submit(
                                 request,
                                 stamp,
                                 result -> {
+                                    answered = submitted;
                                     submitted = NOT_SUBMITTED;
                                     if (over) {
                                         return;
@@ -296,6 +326,11 @@ final class Command {
         end(() -> queue.completeWith(entry, data.slice(0, bytes)));
     }
 
+    /** The listener gets the status if the command fails, after the host was sent it. */
+    void onFailure(IntConsumer listener) {
+        onFailure = listener;
+    }
+
     void fail(int status) {
         fail(status, 0);
     }
@@ -304,6 +339,9 @@ final class Command {
         end(() -> {
             endStatus = status;
             queue.complete(entry, status, result);
+            if (onFailure != null) {
+                onFailure.accept(status);
+            }
         });
     }
 

@@ -4,6 +4,7 @@ import io.ashlar.common.Check;
 import io.ashlar.common.DataArea;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.common.reservation.Nexus;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Opcodes;
@@ -376,7 +377,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         AssociationId id =
                 new AssociationId(
                         request.host(),
-                        request.host() + ",0x" + Integer.toHexString(controller.id()),
+                        Nexus.controllerPort(request.hostId(), controller.id()),
                         target.volumes().localNode());
         target.controllers()
                 .whenDecided(

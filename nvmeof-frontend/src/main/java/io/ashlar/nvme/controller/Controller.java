@@ -34,6 +34,7 @@ final class Controller {
     private final Registers registers;
     private final Namespaces namespaces;
     private final AsyncEvents events = new AsyncEvents();
+    private final ReservationNotices reservationNotices = new ReservationNotices(events);
     private final IoCounters counters = new IoCounters();
     private final SortedMap<Integer, Queue> queues = new TreeMap<>();
     private @Nullable Association association;
@@ -125,6 +126,10 @@ final class Controller {
 
     IoCounters counters() {
         return counters;
+    }
+
+    ReservationNotices reservationNotices() {
+        return reservationNotices;
     }
 
     boolean hasEnded() {
@@ -276,13 +281,14 @@ final class Controller {
                 }
             }
             case AssociationEvent.PathsChanged _ -> events.raise(AsyncEvents.Kind.ANA);
+            case AssociationEvent.ReservationsChanged(var volume, var kind) ->
+                    reservationNotices.add(volume, kind);
             case AssociationEvent.MustClose(var reason) -> end(reason);
             // hosts are told of none of these over NVMe, or see it by their commands
             case AssociationEvent.VolumeReset _,
                     AssociationEvent.RoomScarce _,
                     AssociationEvent.RoomChanged _,
-                    AssociationEvent.OwnerChoiceChanged _,
-                    AssociationEvent.ReservationsChanged _ -> {}
+                    AssociationEvent.OwnerChoiceChanged _ -> {}
         }
     }
 

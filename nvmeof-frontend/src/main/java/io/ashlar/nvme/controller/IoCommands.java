@@ -19,7 +19,8 @@ final class IoCommands {
     /** Most data of one command, as MDTS tells it. */
     static final int BYTES_MAX = 4096 << IdentifyController.MDTS;
 
-    private static final int FORCE_UNIT_ACCESS = 1 << 30;
+    static final int FORCE_UNIT_ACCESS = 1 << 30;
+
     private static final int DEALLOCATE = 1 << 25;
 
     /** Dataset Management: the ranges are of no more use. */
@@ -32,14 +33,15 @@ final class IoCommands {
 
     static void start(Command command) {
         SubmissionEntry entry = command.entry();
+        if (command.queue().fused().take(command)) {
+            return;
+        }
         if (entry.opcode() == Opcodes.FABRICS && entry.fabricsType() == Opcodes.DISCONNECT) {
             command.queue().disconnect(command);
             return;
         }
         VolumeInfo volume = command.controller().namespaces().find(entry.namespaceId());
-        if (entry.fuse() != 0) {
-            command.fail(Status.INVALID_FIELD);
-        } else if (!isKnown(entry.opcode())) {
+        if (!isKnown(entry.opcode())) {
             command.fail(Status.INVALID_OPCODE);
         } else if (volume == null) {
             command.fail(Status.INVALID_NAMESPACE);
@@ -55,7 +57,13 @@ final class IoCommands {
                     Opcodes.WRITE,
                     Opcodes.COMPARE,
                     Opcodes.WRITE_ZEROES,
-                    Opcodes.DATASET_MANAGEMENT ->
+                    Opcodes.DATASET_MANAGEMENT,
+                    Opcodes.VERIFY,
+                    Opcodes.COPY,
+                    Opcodes.RESERVATION_REGISTER,
+                    Opcodes.RESERVATION_REPORT,
+                    Opcodes.RESERVATION_ACQUIRE,
+                    Opcodes.RESERVATION_RELEASE ->
                     true;
             default -> false;
         };
@@ -68,12 +76,18 @@ final class IoCommands {
             case Opcodes.COMPARE -> compare(command, entry, volume);
             case Opcodes.WRITE_ZEROES -> writeZeroes(command, entry, volume);
             case Opcodes.DATASET_MANAGEMENT -> manage(command, entry, volume);
+            case Opcodes.VERIFY -> verify(command, entry, volume);
+            case Opcodes.COPY -> CopyCommand.start(command, volume);
+            case Opcodes.RESERVATION_REGISTER -> ReservationCommands.register(command, volume);
+            case Opcodes.RESERVATION_REPORT -> ReservationCommands.report(command, volume);
+            case Opcodes.RESERVATION_ACQUIRE -> ReservationCommands.acquire(command, volume);
+            case Opcodes.RESERVATION_RELEASE -> ReservationCommands.release(command, volume);
             default -> command.submit(new IoRequest.Flush(volume.id()), _ -> command.succeed());
         }
     }
 
     /** Whether the range is possible; if not, the command has ended. */
-    private static boolean isPossible(
+    static boolean isPossible(
             Command command, VolumeInfo volume, long block, int blocks, boolean hasData) {
         long all = volume.bytes() / volume.logicalBlockBytes();
         if (block < 0 || block > all - blocks) {
@@ -110,7 +124,7 @@ final class IoCommands {
                                                 () -> command.succeedWith(dataOf(result)))));
     }
 
-    private static Payload dataOf(IoResult result) {
+    static Payload dataOf(IoResult result) {
         return result instanceof IoResult.Done(var data) ? data : Payload.EMPTY;
     }
 
@@ -158,6 +172,28 @@ final class IoCommands {
                                         command.fail(Status.COMPARE_FAILURE);
                                     }
                                 }));
+    }
+
+    /** Reads the range, which checks its checksums, and discards the data. */
+    private static void verify(Command command, SubmissionEntry entry, VolumeInfo volume) {
+        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), false)) {
+            return;
+        }
+        long offset = entry.firstBlock() * volume.logicalBlockBytes();
+        int bytes = entry.blocks() * volume.logicalBlockBytes();
+        List<IoRequest> reads = new ArrayList<>();
+        for (int at = 0; at < bytes; at += BYTES_MAX) {
+            reads.add(
+                    new IoRequest.Read(volume.id(), offset + at, Math.min(BYTES_MAX, bytes - at)));
+        }
+        command.reserve(
+                Math.min(BYTES_MAX, bytes),
+                () ->
+                        whenStable(
+                                command,
+                                entry,
+                                volume,
+                                () -> submitAll(command, reads.iterator())));
     }
 
     private static void writeZeroes(Command command, SubmissionEntry entry, VolumeInfo volume) {

@@ -19,6 +19,7 @@ final class LogPages {
     static final int EFFECTS = 0x05;
     static final int ANA = 0x0C;
     static final int DISCOVERY = 0x70;
+    static final int RESERVATION = 0x80;
 
     private static final int ERROR_BYTES = 64;
     private static final int RETAIN_EVENT = 1 << 15;
@@ -72,7 +73,14 @@ final class LogPages {
         return switch (page) {
             case SUPPORTED ->
                     SupportedLogPages.encode(
-                            SUPPORTED, ERRORS, HEALTH, FIRMWARE, CHANGED_NAMESPACES, EFFECTS, ANA);
+                            SUPPORTED,
+                            ERRORS,
+                            HEALTH,
+                            FIRMWARE,
+                            CHANGED_NAMESPACES,
+                            EFFECTS,
+                            ANA,
+                            RESERVATION);
             // no status says that there is more to be found here
             case ERRORS -> Payload.zeros(ERROR_BYTES);
             case HEALTH -> controller.counters().log().encode();
@@ -80,6 +88,7 @@ final class LogPages {
             case CHANGED_NAMESPACES ->
                     NamespaceList.encodeChanged(
                             controller.namespaces().changed((entry.dword10() & RETAIN_EVENT) == 0));
+            case RESERVATION -> controller.reservationNotices().takeLogPage();
             case EFFECTS -> EffectsLog.encode();
             case ANA ->
                     controller.namespaces().anaLog().encode((entry.dword10() & GROUPS_ONLY) != 0);

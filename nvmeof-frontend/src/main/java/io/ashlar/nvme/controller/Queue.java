@@ -32,6 +32,7 @@ final class Queue {
     private final Consumer<String> drop;
     private final @Nullable HostConnection host;
     private final IntObjectHashMap<Command> commands = new IntObjectHashMap<>();
+    private final FusedCommands fused = new FusedCommands();
     private int head;
     private int transferTag;
     private boolean hasEnded;
@@ -88,6 +89,10 @@ final class Queue {
 
     Backlog backlog() {
         return backlog;
+    }
+
+    FusedCommands fused() {
+        return fused;
     }
 
     HostConnection host() {
