@@ -2,9 +2,9 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.cli.CliException;
 import io.ashlar.security.CertificateAuthority;
-import java.nio.file.Path;
 import java.security.KeyPair;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -31,11 +31,7 @@ public final class EnrollCommand implements Runnable {
             description = "From 'ashlar node token' on another node; '-' reads standard input.")
     private String token = "";
 
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
-    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+    @Mixin private ConfigOption config = new ConfigOption();
 
     @Option(
             names = "--new-key",
@@ -44,7 +40,7 @@ public final class EnrollCommand implements Runnable {
 
     @Override
     public void run() {
-        ExistingNode node = new ExistingNode(configuration);
+        ExistingNode node = new ExistingNode(config.file);
         NodeFile file = node.configuration();
         Enrollment enrollment = new Enrollment(token);
         String cluster = enrollment.outline().cluster().toString();

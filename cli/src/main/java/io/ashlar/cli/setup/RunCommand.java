@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -23,11 +24,7 @@ public final class RunCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
-    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+    @Mixin private ConfigOption config = new ConfigOption();
 
     @Option(
             names = "--heap",
@@ -53,8 +50,7 @@ public final class RunCommand implements Runnable {
                     spec.commandLine(), "--heap is a size such as 768m or 4g, not '" + heap + "'");
         }
         List<String> command =
-                NodeJvm.node(
-                        configuration.toAbsolutePath(), heap == null ? sized() : heap, options);
+                NodeJvm.node(config.file.toAbsolutePath(), heap == null ? sized() : heap, options);
         if (isDryRun) {
             PrintWriter out = spec.commandLine().getOut();
             command.forEach(out::println);
@@ -67,7 +63,7 @@ public final class RunCommand implements Runnable {
     /** The node reports what is wrong with its configuration, so that is not checked here. */
     private String sized() {
         List<Path> disks =
-                NodeFile.readIfPossible(configuration)
+                NodeFile.readIfPossible(config.file)
                         .map(NodeFile::dataDirectories)
                         .orElse(List.of());
         HeapSize size = HeapSize.forDisks(disks);

@@ -1,8 +1,8 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.cli.CliException;
-import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -21,11 +21,7 @@ public final class SecureCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    @Option(
-            names = "--config",
-            paramLabel = "FILE",
-            description = "The node's configuration; default: ${DEFAULT-VALUE}.")
-    private Path configuration = Path.of(NodeFile.DEFAULT_PATH);
+    @Mixin private ConfigOption config = new ConfigOption();
 
     @Option(
             names = "--new-ca",
@@ -34,7 +30,7 @@ public final class SecureCommand implements Runnable {
 
     @Override
     public void run() {
-        ExistingNode node = new ExistingNode(configuration);
+        ExistingNode node = new ExistingNode(config.file);
         if (node.isSecure() && node.hasCa() && !isNewCa) {
             throw CliException.failed(
                     "this node has a CA already; to replace it on all nodes, add --new-ca");
