@@ -139,6 +139,18 @@ class ReservationCommandsTest {
         assertThat(volumes.table(volume).registrations()).isEmpty();
     }
 
+    /** Linux sends these for IOC_PR_REGISTER with a new key of zero. */
+    @Test
+    void aNewKeyOfZeroUnregisters() throws IOException {
+        registerBoth();
+        assertThat(register(a, REPLACE, 2, 0)).isEqualTo(CONFLICT);
+        assertThat(register(a, REPLACE, 0, 0)).isEqualTo(CONFLICT);
+        assertThat(register(a, REPLACE, 1, 0)).isZero();
+        assertThat(volumes.table(volume).registrations()).hasSize(1);
+        assertThat(register(b, REGISTER | IGNORE_KEY, 0, 0)).isZero();
+        assertThat(volumes.table(volume).registrations()).isEmpty();
+    }
+
     @Test
     void invalidCommandsChangeNothing() throws IOException {
         assertThat(register(a, 3, 0, 1)).isEqualTo(INVALID_FIELD);

@@ -7,11 +7,17 @@ import io.ashlar.common.Payload;
  * of one controller, since its host connected.
  *
  * @param mediaErrors reads for which no replica was intact
+ * @param hasTemperatureWarning whether the temperature has reached a threshold that the host set
  */
 public record HealthLog(
-        long bytesRead, long bytesWritten, long reads, long writes, long mediaErrors) {
+        long bytesRead,
+        long bytesWritten,
+        long reads,
+        long writes,
+        long mediaErrors,
+        boolean hasTemperatureWarning) {
     /** In kelvins. The field is mandatory, and a controller has no sensor: always 20 degrees C. */
-    private static final int TEMPERATURE = 293;
+    public static final int TEMPERATURE = 293;
 
     public static final int TEMPERATURE_WARNING = 343;
     static final int TEMPERATURE_CRITICAL = 358;
@@ -21,6 +27,7 @@ public record HealthLog(
 
     public Payload encode() {
         return new Structure(BYTES)
+                .u8(0, hasTemperatureWarning ? 1 << 1 : 0)
                 .u16(1, TEMPERATURE)
                 .u8(3, 100) // available spare
                 .u64(32, Math.ceilDiv(bytesRead, DATA_UNIT_BYTES))

@@ -44,8 +44,14 @@ public record IdentifyController(
     /** Asynchronous event requests that may wait, counted from 0; likewise aborts. */
     public static final int EVENT_REQUESTS_MAX = 3;
 
-    /** In units of 100 ms. */
-    private static final int KEEP_ALIVE_GRANULARITY = 10;
+    /** KAS: keep-alive timeouts are rounded up to a multiple of this. */
+    public static final int KEEP_ALIVE_GRANULARITY_MILLIS = 1000;
+
+    /**
+     * CQT. An owner issues no command that is older than 8 s (docs/protocol.md, "Tickets"), even if
+     * the controller's node is paused. The rest covers the keep-alive timer's granularity.
+     */
+    private static final int COMMAND_QUIESCE_MILLIS = 10_000;
 
     private static final int SEVERAL_PORTS_AND_CONTROLLERS_WITH_ANA = 0x0B;
     private static final int NAMESPACE_AND_ANA_EVENTS = 1 << 8 | 1 << 11;
@@ -54,7 +60,7 @@ public record IdentifyController(
     /** Host ids of 128 bits, and any command counts as a keep-alive. */
     private static final int ATTRIBUTES = 1 | 1 << 6;
 
-    /** Offsets into log pages, and the page of supported pages. */
+    /** Offsets into log pages, and the pages 00h, 12h and 13h. */
     private static final int LOG_ATTRIBUTES = 1 << 2 | 1 << 5;
 
     private static final int EFFECTS_LOG = 1 << 1;
@@ -87,7 +93,7 @@ public record IdentifyController(
         data.u32(96, ATTRIBUTES).u8(111, isDiscovery ? 2 : 1);
         data.u8(258, EVENT_REQUESTS_MAX).u8(259, EVENT_REQUESTS_MAX);
         data.u8(260, FIRMWARE_SLOTS).u8(261, LOG_ATTRIBUTES | (isDiscovery ? 0 : EFFECTS_LOG));
-        data.u16(320, KEEP_ALIVE_GRANULARITY);
+        data.u16(320, KEEP_ALIVE_GRANULARITY_MILLIS / 100);
         data.u16(514, queueEntriesMax).u32(536, SGL_SUPPORT);
         data.text(768, subsystem);
         if (!isDiscovery) {
@@ -95,6 +101,7 @@ public record IdentifyController(
             data.u16(266, HealthLog.TEMPERATURE_WARNING).u16(268, HealthLog.TEMPERATURE_CRITICAL);
             data.u8(342, ANA_TRANSITION_SECONDS).u8(343, ANA_CAPABILITIES);
             data.u32(344, ANA_GROUP_MAX).u32(348, ANA_GROUPS_MAX);
+            data.u16(386, COMMAND_QUIESCE_MILLIS);
             data.u8(512, 0x66).u8(513, 0x44);
             data.u32(516, NAMESPACE_ID_MAX);
             data.u16(520, COMPARE_DATASET_MANAGEMENT_WRITE_ZEROES | RESERVATIONS_VERIFY_COPY);

@@ -32,8 +32,8 @@ public record IdentifyNamespace(
     private static final int BYTES = 4096;
     private static final int PHYSICAL_BLOCK_BYTES = 4096;
 
-    /** Thin provisioning; atomic write fields and preferred sizes are of the namespace itself. */
-    private static final int FEATURES = 1 | 1 << 1 | 1 << 4;
+    /** Thin provisioning, its own atomic write fields, an NGUID never reused, preferred sizes. */
+    private static final int FEATURES = 1 | 1 << 1 | 1 << 3 | 1 << 4;
 
     private static final int SHARED = 1;
 
@@ -63,7 +63,7 @@ public record IdentifyNamespace(
         data.u16(40, atomicBlocks).u16(44, atomicBlocks);
         data.u64(48, blocks * blockBytes);
         data.u16(64, physicalBlocks).u16(66, physicalBlocks);
-        data.u16(68, physicalBlocks).u16(70, physicalBlocks);
+        data.u16(68, physicalBlocks).u16(70, physicalBlocks).u16(72, physicalBlocks);
         data.u8(31, RESERVATION_CAPABILITIES).u8(80, COPY_RANGES_MAX - 1);
         data.u16(74, COPY_BYTES_MAX / blockBytes).u32(76, COPY_BYTES_MAX / blockBytes);
         data.u32(92, anaGroup).u8(99, isProtected ? 1 : 0);

@@ -1,7 +1,6 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Payload;
-import io.ashlar.nvme.command.HealthLog;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.command.IdentifyNvmController;
 import io.ashlar.nvme.command.NamespaceList;
@@ -9,7 +8,6 @@ import io.ashlar.nvme.command.Opcodes;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.volume.VolumeInfo;
-import java.util.HexFormat;
 
 /** Commands of the admin queue, base specification sections 5 and 6. */
 final class AdminCommands {
@@ -25,20 +23,6 @@ final class AdminCommands {
     private static final int CONTROLLER_OF_COMMAND_SET = 0x06;
     private static final int ACTIVE_NAMESPACES_OF_COMMAND_SET = 0x07;
     private static final int NAMESPACE_OF_ANY_COMMAND_SET = 0x08;
-
-    // Features.
-    private static final int ARBITRATION = 0x01;
-    private static final int POWER_MANAGEMENT = 0x02;
-    private static final int TEMPERATURE_THRESHOLD = 0x04;
-    private static final int ERROR_RECOVERY = 0x05;
-    private static final int VOLATILE_WRITE_CACHE = 0x06;
-    private static final int NUMBER_OF_QUEUES = 0x07;
-    private static final int WRITE_ATOMICITY = 0x0A;
-    private static final int ASYNCHRONOUS_EVENTS = 0x0B;
-    private static final int KEEP_ALIVE_TIMER = 0x0F;
-    private static final int HOST_IDENTIFIER = 0x81;
-
-    private static final int HOST_IDENTIFIER_BYTES = 16;
 
     private AdminCommands() {}
 
@@ -56,8 +40,8 @@ final class AdminCommands {
                 case Opcodes.GET_LOG_PAGE -> LogPages.start(command);
                 case Opcodes.IDENTIFY -> identify(command);
                 case Opcodes.ABORT -> abort(command);
-                case Opcodes.SET_FEATURES -> setFeature(command);
-                case Opcodes.GET_FEATURES -> getFeature(command);
+                case Opcodes.SET_FEATURES -> controller.features().set(command);
+                case Opcodes.GET_FEATURES -> controller.features().get(command);
                 case Opcodes.ASYNCHRONOUS_EVENT_REQUEST -> controller.events().request(command);
                 case Opcodes.KEEP_ALIVE -> command.succeed();
                 default -> command.fail(Status.INVALID_OPCODE);
@@ -113,10 +97,14 @@ final class AdminCommands {
                     command.fail(Status.INVALID_FIELD);
                 }
             }
-            case NAMESPACE,
-                    NAMESPACE_DESCRIPTORS,
-                    NAMESPACE_OF_COMMAND_SET,
-                    NAMESPACE_OF_ANY_COMMAND_SET ->
+            case NAMESPACE_OF_COMMAND_SET -> {
+                if (isNvm) {
+                    describe(command, what, id);
+                } else {
+                    command.fail(Status.INVALID_FIELD);
+                }
+            }
+            case NAMESPACE, NAMESPACE_DESCRIPTORS, NAMESPACE_OF_ANY_COMMAND_SET ->
                     describe(command, what, id);
             default -> command.fail(Status.INVALID_FIELD);
         }
@@ -139,7 +127,7 @@ final class AdminCommands {
         VolumeInfo volume = namespaces.find(id);
         if (volume == null) {
             boolean isValid = id > 0 && id <= IdentifyController.NAMESPACE_ID_MAX;
-            if (what == NAMESPACE && isValid) {
+            if (what != NAMESPACE_DESCRIPTORS && isValid) {
                 command.succeedWith(Payload.zeros(STRUCTURE_BYTES)); // it is not active
             } else {
                 command.fail(Status.INVALID_NAMESPACE);
@@ -154,95 +142,6 @@ final class AdminCommands {
                             namespaces.describe(volume).encodeIndependent();
                     default -> Payload.zeros(STRUCTURE_BYTES); // neither protection nor metadata
                 });
-    }
-
-    // ---- features
-
-    private static void getFeature(Command command) {
-        Controller controller = command.controller();
-        SubmissionEntry entry = command.entry();
-        int feature = entry.dword10() & 0xFF;
-        if ((entry.dword10() >>> 8 & 0x07) != 0) {
-            command.fail(Status.INVALID_FIELD); // only current values are told, as ONCS says
-            return;
-        }
-        switch (feature) {
-            case ASYNCHRONOUS_EVENTS ->
-                    command.succeed(Integer.toUnsignedLong(controller.events().configuration()));
-            case KEEP_ALIVE_TIMER -> command.succeed(controller.keepAliveMillis());
-            case TEMPERATURE_THRESHOLD -> {
-                boolean isUpper = (entry.dword11() >>> 20 & 0x03) == 0;
-                succeedUnlessDiscovery(command, isUpper ? HealthLog.TEMPERATURE_WARNING : 0);
-            }
-            case ARBITRATION, POWER_MANAGEMENT, ERROR_RECOVERY, WRITE_ATOMICITY ->
-                    succeedUnlessDiscovery(command, 0);
-            case VOLATILE_WRITE_CACHE -> succeedUnlessDiscovery(command, 1);
-            case NUMBER_OF_QUEUES ->
-                    succeedUnlessDiscovery(command, queues(controller.queuesMax()));
-            case ReservationFeatures.NOTIFICATION_MASK, ReservationFeatures.PERSISTENCE ->
-                    ReservationFeatures.get(command);
-            case HOST_IDENTIFIER -> {
-                if ((entry.dword11() & 1) == 0 || entry.sglLength() < HOST_IDENTIFIER_BYTES) {
-                    command.fail(Status.INVALID_FIELD); // it has 128 bits
-                } else {
-                    command.succeedWith(Payload.of(HexFormat.of().parseHex(controller.hostId())));
-                }
-            }
-            default -> command.fail(Status.INVALID_FIELD);
-        }
-    }
-
-    private static void succeedUnlessDiscovery(Command command, long result) {
-        if (command.controller().isDiscovery()) {
-            command.fail(Status.INVALID_FIELD);
-        } else {
-            command.succeed(result);
-        }
-    }
-
-    /** As many of either kind, counted from 0. */
-    private static long queues(int count) {
-        return (count - 1) | (long) (count - 1) << 16;
-    }
-
-    private static void setFeature(Command command) {
-        Controller controller = command.controller();
-        SubmissionEntry entry = command.entry();
-        int value = entry.dword11();
-        if (entry.dword10() < 0) {
-            command.fail(Status.FEATURE_NOT_SAVEABLE);
-            return;
-        }
-        switch (entry.dword10() & 0xFF) {
-            case ASYNCHRONOUS_EVENTS -> {
-                controller.events().configure(value);
-                command.succeed();
-            }
-            case KEEP_ALIVE_TIMER -> {
-                controller.keepAlive(Integer.toUnsignedLong(value));
-                command.succeed();
-            }
-            case ReservationFeatures.NOTIFICATION_MASK, ReservationFeatures.PERSISTENCE ->
-                    ReservationFeatures.set(command);
-            case NUMBER_OF_QUEUES -> {
-                int wanted = Math.min(value & 0xFFFF, value >>> 16) + 1;
-                if (controller.isDiscovery() || wanted > 0xFFFF) {
-                    command.fail(Status.INVALID_FIELD);
-                } else if (controller.hasIoQueues()) {
-                    command.fail(Status.SEQUENCE_ERROR);
-                } else {
-                    command.succeed(queues(controller.allowQueues(wanted)));
-                }
-            }
-            case ARBITRATION,
-                    POWER_MANAGEMENT,
-                    TEMPERATURE_THRESHOLD,
-                    ERROR_RECOVERY,
-                    VOLATILE_WRITE_CACHE,
-                    WRITE_ATOMICITY ->
-                    command.fail(Status.FEATURE_NOT_CHANGEABLE);
-            default -> command.fail(Status.INVALID_FIELD);
-        }
     }
 
     // ---- abort

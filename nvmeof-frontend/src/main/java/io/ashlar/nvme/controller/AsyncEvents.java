@@ -16,6 +16,7 @@ import java.util.Set;
  * request that the event has completed.
  */
 final class AsyncEvents {
+    private static final int HEALTH_STATUS = 1;
     private static final int NOTICE = 2;
     private static final int IO_COMMAND_SPECIFIC = 6;
 
@@ -24,18 +25,21 @@ final class AsyncEvents {
 
     /** What a host is told of. */
     enum Kind {
-        NAMESPACES(0x00, LogPages.CHANGED_NAMESPACES, 8),
-        ANA(0x03, LogPages.ANA, 11),
-        DISCOVERY(0xF0, LogPages.DISCOVERY, 31),
+        TEMPERATURE(HEALTH_STATUS, 0x01, LogPages.HEALTH, 1),
+        NAMESPACES(NOTICE, 0x00, LogPages.CHANGED_NAMESPACES, 8),
+        ANA(NOTICE, 0x03, LogPages.ANA, 11),
+        DISCOVERY(NOTICE, 0xF0, LogPages.DISCOVERY, 31),
 
         /** Masked by its own feature, not by a bit of the event configuration. */
-        RESERVATION(0x00, LogPages.RESERVATION, -1);
+        RESERVATION(IO_COMMAND_SPECIFIC, 0x00, LogPages.RESERVATION, -1);
 
+        private final int type;
         private final int information;
         private final int page;
         private final int bit;
 
-        Kind(int information, int page, int bit) {
+        Kind(int type, int information, int page, int bit) {
+            this.type = type;
             this.information = information;
             this.page = page;
             this.bit = bit;
@@ -156,7 +160,7 @@ final class AsyncEvents {
     private void send(Kind kind) {
         pending.remove(kind);
         told.add(kind);
-        int type = kind == Kind.RESERVATION ? IO_COMMAND_SPECIFIC : NOTICE;
-        requests.remove().succeed(type | (long) kind.information << 8 | (long) kind.page << 16);
+        requests.remove()
+                .succeed(kind.type | (long) kind.information << 8 | (long) kind.page << 16);
     }
 }

@@ -36,6 +36,7 @@ final class Controller {
     private final AsyncEvents events = new AsyncEvents();
     private final ReservationNotices reservationNotices = new ReservationNotices(events);
     private final IoCounters counters = new IoCounters();
+    private final Features features = new Features(this);
     private final SortedMap<Integer, Queue> queues = new TreeMap<>();
     private @Nullable Association association;
     private int id;
@@ -122,6 +123,10 @@ final class Controller {
 
     AsyncEvents events() {
         return events;
+    }
+
+    Features features() {
+        return features;
     }
 
     IoCounters counters() {

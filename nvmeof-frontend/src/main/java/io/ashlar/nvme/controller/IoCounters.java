@@ -25,7 +25,8 @@ final class IoCounters {
         }
     }
 
-    HealthLog log() {
-        return new HealthLog(bytesRead, bytesWritten, reads, writes, mediaErrors);
+    HealthLog log(boolean hasTemperatureWarning) {
+        return new HealthLog(
+                bytesRead, bytesWritten, reads, writes, mediaErrors, hasTemperatureWarning);
     }
 }

@@ -18,37 +18,51 @@ final class LogPages {
     static final int CHANGED_NAMESPACES = 0x04;
     static final int EFFECTS = 0x05;
     static final int ANA = 0x0C;
+    static final int FEATURE_EFFECTS = 0x12;
+    static final int MANAGEMENT_EFFECTS = 0x13;
     static final int DISCOVERY = 0x70;
     static final int RESERVATION = 0x80;
 
     private static final int ERROR_BYTES = 64;
+    private static final int MANAGEMENT_EFFECTS_BYTES = 4096;
     private static final int RETAIN_EVENT = 1 << 15;
+    private static final int INDEX_OFFSET = 1 << 23;
 
     /** ANA log: groups without their namespaces. */
     private static final int GROUPS_ONLY = 1 << 8;
 
     private LogPages() {}
 
+    /** Reading some pages consumes them, so the command is checked first. */
     static void start(Command command) {
         SubmissionEntry entry = command.entry();
-        int page = entry.dword10() & 0xFF;
-        Payload log = log(command.controller(), page, entry);
         long bytes = 4 * (wantedWords(entry) + 1);
         long offset = Integer.toUnsignedLong(entry.dword12()) | (long) entry.dword13() << 32;
-        if (log == null) {
-            command.fail(Status.INVALID_LOG_PAGE);
-        } else if (offset < 0
-                || offset % 4 != 0
-                || offset > (page == ANA ? AnaLog.BYTES_MAX : log.length())) {
+        if (offset < 0 || offset % 4 != 0 || (entry.dword14() & INDEX_OFFSET) != 0) {
             command.fail(Status.INVALID_FIELD);
         } else if (bytes > entry.sglLength() || bytes > IoCommands.BYTES_MAX) {
             command.fail(Status.DATA_LENGTH_INVALID);
+        } else {
+            // Waits only until the socket takes data: hosts need the ANA log also when I/O has
+            // all of the node's memory.
+            command.reserve(0, () -> read(command, offset, (int) bytes));
+        }
+    }
+
+    private static void read(Command command, long offset, int bytes) {
+        SubmissionEntry entry = command.entry();
+        int page = entry.dword10() & 0xFF;
+        Payload log = log(command.controller(), page, entry);
+        if (log == null) {
+            command.fail(Status.INVALID_LOG_PAGE);
+        } else if (offset > (page == ANA ? AnaLog.BYTES_MAX : log.length())) {
+            command.fail(Status.INVALID_FIELD);
         } else {
             if ((entry.dword10() & RETAIN_EVENT) == 0) {
                 command.controller().onLogRead(page);
             }
             // what is behind its end is zero
-            byte[] data = new byte[(int) bytes];
+            byte[] data = new byte[bytes];
             if (offset < log.length()) {
                 log.copyTo((int) offset, data, 0, (int) Math.min(bytes, log.length() - offset));
             }
@@ -64,7 +78,11 @@ final class LogPages {
             Controller controller, int page, SubmissionEntry entry) {
         if (controller.isDiscovery()) {
             return switch (page) {
-                case SUPPORTED -> SupportedLogPages.encode(SUPPORTED, ERRORS, DISCOVERY);
+                case SUPPORTED ->
+                        SupportedLogPages.encode(
+                                SUPPORTED, ERRORS, FEATURE_EFFECTS, MANAGEMENT_EFFECTS, DISCOVERY);
+                case FEATURE_EFFECTS -> controller.features().effectsLog();
+                case MANAGEMENT_EFFECTS -> Payload.zeros(MANAGEMENT_EFFECTS_BYTES);
                 case ERRORS -> Payload.zeros(ERROR_BYTES);
                 case DISCOVERY -> controller.discoveryLog().encode();
                 default -> null;
@@ -80,16 +98,25 @@ final class LogPages {
                             CHANGED_NAMESPACES,
                             EFFECTS,
                             ANA,
+                            FEATURE_EFFECTS,
+                            MANAGEMENT_EFFECTS,
                             RESERVATION);
             // no status says that there is more to be found here
             case ERRORS -> Payload.zeros(ERROR_BYTES);
-            case HEALTH -> controller.counters().log().encode();
+            case HEALTH ->
+                    controller
+                            .counters()
+                            .log(controller.features().hasTemperatureWarning())
+                            .encode();
             case FIRMWARE -> FirmwareLog.encode(controller.target().revision());
             case CHANGED_NAMESPACES ->
                     NamespaceList.encodeChanged(
                             controller.namespaces().changed((entry.dword10() & RETAIN_EVENT) == 0));
             case RESERVATION -> controller.reservationNotices().takeLogPage();
             case EFFECTS -> EffectsLog.encode();
+            case FEATURE_EFFECTS -> controller.features().effectsLog();
+            // no NVMe-MI command is supported
+            case MANAGEMENT_EFFECTS -> Payload.zeros(MANAGEMENT_EFFECTS_BYTES);
             case ANA ->
                     controller.namespaces().anaLog().encode((entry.dword10() & GROUPS_ONLY) != 0);
             default -> null;

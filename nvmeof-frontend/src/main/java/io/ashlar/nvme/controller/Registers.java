@@ -80,6 +80,7 @@ final class Registers {
             status = READY;
         } else if (!isEnabling && wasEnabled) {
             controller.events().reset();
+            controller.features().reset();
             controller.reservationNotices().reset();
             // ready until nothing of before can take effect
             controller.endIoQueues("controller is reset", () -> status &= ~READY);

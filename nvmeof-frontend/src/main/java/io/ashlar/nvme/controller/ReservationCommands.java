@@ -57,11 +57,14 @@ final class ReservationCommands {
         }
     }
 
-    /** In the table a key of 0 means "not registered", so no host can have it. */
+    /**
+     * In the table a key of 0 means "not registered", so no host can have it. Linux's block layer
+     * unregisters as SCSI does, by a new key of 0: with Replace, or with Register and IEKEY.
+     */
     private static void register(Command command, VolumeInfo volume, long current, long next) {
         int action = action(command);
-        boolean ignoresKey = action != REGISTER && ignoresKey(command);
-        if (action != UNREGISTER && next == 0) {
+        boolean ignoresKey = ignoresKey(command) && (action != REGISTER || next == 0);
+        if (action == REGISTER && next == 0 && !ignoresKey) {
             command.fail(Status.INVALID_FIELD);
         } else if (action != REGISTER && !ignoresKey && current == 0) {
             command.fail(Status.RESERVATION_CONFLICT);

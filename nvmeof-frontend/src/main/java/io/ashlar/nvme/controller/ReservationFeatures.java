@@ -1,15 +1,13 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.VolumeId;
+import io.ashlar.nvme.command.Feature;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.volume.VolumeInfo;
 import java.util.List;
 
 /** Get and Set Features for the two features of reservations, which are per namespace. */
 final class ReservationFeatures {
-    static final int NOTIFICATION_MASK = 0x82;
-    static final int PERSISTENCE = 0x83;
-
     private static final int ALL_NAMESPACES = 0xFFFF_FFFF;
     private static final int PERSISTS = 1;
 
@@ -19,7 +17,7 @@ final class ReservationFeatures {
         Controller controller = command.controller();
         int id = command.entry().namespaceId();
         VolumeInfo volume = controller.namespaces().find(id);
-        if (controller.isDiscovery() || id == ALL_NAMESPACES) {
+        if (id == ALL_NAMESPACES) {
             command.fail(Status.INVALID_FIELD);
         } else if (volume == null) {
             command.fail(Status.INVALID_NAMESPACE);
@@ -34,9 +32,7 @@ final class ReservationFeatures {
         Controller controller = command.controller();
         int id = command.entry().namespaceId();
         int value = command.entry().dword11();
-        if (controller.isDiscovery()) {
-            command.fail(Status.INVALID_FIELD);
-        } else if (id != ALL_NAMESPACES && controller.namespaces().find(id) == null) {
+        if (id != ALL_NAMESPACES && controller.namespaces().find(id) == null) {
             command.fail(Status.INVALID_NAMESPACE);
         } else if (!isPersistence(command)) {
             for (int each : id == ALL_NAMESPACES ? controller.namespaces().after(0) : List.of(id)) {
@@ -51,6 +47,6 @@ final class ReservationFeatures {
     }
 
     private static boolean isPersistence(Command command) {
-        return (command.entry().dword10() & 0xFF) == PERSISTENCE;
+        return (command.entry().dword10() & 0xFF) == Feature.RESERVATION_PERSISTENCE.id();
     }
 }
