@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +27,7 @@ final class AshlarCluster {
     private static final int NODES = 3;
     private static final int PORT_OFFSET = 12000;
     private static final int ISCSI_PORT = 3260 + PORT_OFFSET;
+    private static final int NVME_PORT = 4420 + PORT_OFFSET;
     private static final int API_PORT = 7480 + PORT_OFFSET;
     private static final String HEAP_TAKEN = "ashlar_heap_taken_bytes_total ";
 
@@ -36,6 +38,7 @@ final class AshlarCluster {
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
 
     private final Workplace place;
+    private final Path build;
     private final String program;
     private final Path directory;
     private final String network;
@@ -55,9 +58,15 @@ final class AshlarCluster {
      * @param security the value of that key in the nodes' configuration; empty for an open cluster
      */
     AshlarCluster(Workplace place, int volumeMebibytes, int slot, String security) {
+        this(place, place.home(), volumeMebibytes, slot, security);
+    }
+
+    /** The same, from another source tree, which must be built. */
+    AshlarCluster(Workplace place, Path build, int volumeMebibytes, int slot, String security) {
+        this.build = build;
         this.network = "127.99." + slot + ".";
         this.place = place;
-        this.program = place.home().resolve("bin/ashlar").toString();
+        this.program = build.resolve("bin/ashlar").toString();
         this.directory = place.directory().resolve("ashlar" + slot);
         place.atEnd(this::stop);
         List<String> command =
@@ -87,7 +96,7 @@ final class AshlarCluster {
         login.ifPresent(
                 saved -> client.sslContext(ClusterTrust.of(Pem.certificate(saved.ca)).context()));
         this.http = client.build();
-        this.target = request("GET", "/v1/status", Map.of()).path("target").asString();
+        this.target = status().path("target").asString();
     }
 
     /** The fields of the development cluster's login file that a client needs. */
@@ -115,30 +124,38 @@ final class AshlarCluster {
 
     /** A volume of it; initiators go to the node that owns it. */
     Store volume(String name) {
+        return volume(name, Lun.Protocol.ISCSI);
+    }
+
+    Store volume(String name, Lun.Protocol protocol) {
         return new Store() {
             @Override
             public String version() {
-                return "commit "
-                        + place.run(
-                                        REQUEST_LIMIT,
-                                        List.of(
-                                                "git",
-                                                "-C",
-                                                place.home().toString(),
-                                                "describe",
-                                                "--always",
-                                                "--dirty"))
-                                .strip();
+                if (!Files.exists(build.resolve(".git"))) {
+                    return "the build in " + build.getFileName();
+                }
+                var describe =
+                        List.of("git", "-C", build.toString(), "describe", "--always", "--dirty");
+                return "commit " + place.run(REQUEST_LIMIT, describe).strip();
             }
 
             @Override
             public Lun lun() {
                 JsonNode volume = request("GET", "/v1/volumes/" + name, Map.of());
-                return new Lun(
-                        network + volume.path("owner").asInt(),
-                        ISCSI_PORT,
-                        target,
-                        volume.path("anyHostLun").asInt());
+                String owner = network + volume.path("owner").asInt();
+                return protocol == Lun.Protocol.NVME
+                        ? new Lun(
+                                protocol,
+                                owner,
+                                NVME_PORT,
+                                target.replaceFirst("^iqn", "nqn"),
+                                volume.path("id").asInt())
+                        : new Lun(
+                                protocol,
+                                owner,
+                                ISCSI_PORT,
+                                target,
+                                volume.path("anyHostLun").asInt());
             }
 
             @Override
@@ -157,6 +174,89 @@ final class AshlarCluster {
         var body = new HashMap<String, Object>(settings);
         body.putAll(Map.of("name", name, "size", mebibytes + "MiB", "anyHost", true));
         request("POST", "/v1/volumes", body);
+    }
+
+    /** Drops the nodes' files from the page cache, and no others. */
+    void evictPageCache() {
+        place.run(STOP_LIMIT, List.of("sync", "-f", directory.toString()));
+        // A node may delete a file meanwhile.
+        String evict =
+                "for file; do dd if=\"$file\" iflag=nocache count=0 status=none || [ ! -e \"$file\" ] || exit; done";
+        place.run(
+                STOP_LIMIT,
+                List.of(
+                        "find",
+                        directory.toString(),
+                        "-ignore_readdir_race",
+                        "-type",
+                        "f",
+                        "-size",
+                        "+1M",
+                        "-exec",
+                        "sh",
+                        "-c",
+                        evict,
+                        "sh",
+                        "{}",
+                        "+"));
+    }
+
+    /**
+     * Restarts the last node with an empty disk.
+     *
+     * @return the time from when it is up until all groups are healthy
+     */
+    Duration rebuildNode() {
+        String device = lastNode(status()).path("devices").path(0).path("id").asString();
+        place.run(STOP_LIMIT, onLastNode("stop-node"));
+        replaceDisk(directory.resolve("node" + NODES).resolve("data"), device);
+        awaitStatus("the node is down", status -> !isLastNodeUp(status) && !isHealthy(status));
+        evictPageCache();
+        Process start = place.start("start-node", onLastNode("start-node"));
+        awaitStatus(
+                "the node is up",
+                status -> {
+                    if (!start.isAlive() && start.exitValue() != 0) {
+                        throw new BenchmarkException(place.said("start-node"));
+                    }
+                    return isLastNodeUp(status);
+                });
+        long begun = System.nanoTime();
+        awaitStatus("the node is rebuilt", AshlarCluster::isHealthy);
+        return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    /** Empties a data directory, and confirms as an operator does that it is a new disk. */
+    private void replaceDisk(Path data, String device) {
+        place.run(STOP_LIMIT, List.of("find", data.toString(), "-mindepth", "1", "-delete"));
+        place.run(STOP_LIMIT, List.of("touch", data.resolve("replaces-" + device).toString()));
+    }
+
+    private List<String> onLastNode(String verb) {
+        return List.of(
+                program, "dev", verb, Integer.toString(NODES), "--dir", directory.toString());
+    }
+
+    private void awaitStatus(String what, Predicate<JsonNode> condition) {
+        Workplace.await(
+                what, START_LIMIT, () -> condition.test(status()), () -> status().toString());
+    }
+
+    private JsonNode status() {
+        return request("GET", "/v1/status", Map.of());
+    }
+
+    private static boolean isLastNodeUp(JsonNode status) {
+        return lastNode(status).path("up").asBoolean();
+    }
+
+    private static JsonNode lastNode(JsonNode status) {
+        return status.path("nodes").path(NODES - 1);
+    }
+
+    private static boolean isHealthy(JsonNode status) {
+        JsonNode groups = status.path("placementGroups");
+        return groups.path("healthy").asInt() == groups.path("total").asInt();
     }
 
     private long pid(int node) {

@@ -7,8 +7,12 @@ import java.util.stream.Collectors;
 /** Whose figures stand in the table. */
 enum Contestant {
     ASHLAR("ashlar", "Ashlar", Map.of()),
+    NVME("nvme", "Ashlar, NVMe/TCP", Map.of()),
+    /** Another build, over iSCSI. */
+    BASELINE("baseline", "Ashlar, baseline", Map.of()),
     REPLICATED("replicated", "Ashlar, replicated", Map.of("durability", "replicated")),
     ENCRYPTED("encrypted", "Ashlar, encrypted", Map.of("encrypted", true)),
+    FLOOR("floor", "floor", Map.of()),
     CEPH("ceph", "Ceph, 3 copies", Map.of()),
     TGT("tgt", "tgt, 1 copy", Map.of());
 
@@ -50,6 +54,17 @@ enum Contestant {
     }
 
     boolean isAshlar() {
-        return this == ASHLAR || this == REPLICATED || this == ENCRYPTED;
+        return this != FLOOR && this != CEPH && this != TGT;
+    }
+
+    /** Whether a row is measured for it. */
+    boolean runs(Row row) {
+        return switch (this) {
+            case ASHLAR, BASELINE -> true;
+            case NVME -> row.isSteadyLoad();
+            case REPLICATED, ENCRYPTED -> row.isSteadyLoad() && !row.isUncached();
+            case FLOOR -> row.isSteadyLoad() && (row.isUncached() || row.load().isWrite());
+            case CEPH, TGT -> row == Row.IDLE || (row.isSteadyLoad() && !row.isUncached());
+        };
     }
 }

@@ -74,7 +74,7 @@ final class Figures {
 
     @Override
     public String toString() {
-        return loads() + "\n" + others() + "\n" + versions();
+        return loads() + "\n" + ratios() + others() + "\n" + versions();
     }
 
     /**
@@ -115,7 +115,7 @@ final class Figures {
         for (Row row : Row.values()) {
             for (Contestant store : Contestant.values()) {
                 Measurement measured = get(store, row);
-                if (row.isForAll() && measured != null) {
+                if (row.isSteadyLoad() && measured != null) {
                     lines.add(line(row, store, measured, get(Contestant.CEPH, row)));
                 }
             }
@@ -127,6 +127,10 @@ final class Figures {
             Row row, Contestant store, Measurement measured, @Nullable Measurement ceph) {
         boolean isCompared = store.isAshlar() && ceph != null;
         Initiator.Report load = measured.load();
+        long diskBytes =
+                row.load().isWrite()
+                        ? measured.diskBytes()
+                        : row.isUncached() ? measured.diskBytesRead() : -1;
         return List.of(
                 row.text(),
                 store.text(),
@@ -139,10 +143,64 @@ final class Figures {
                 number(load.p50()),
                 number(load.p99()),
                 number(load.p999()),
-                row.load().isWrite() && measured.diskBytes() >= 0
-                        ? String.format(
-                                Locale.ROOT, "%.1f", (double) measured.diskBytes() / load.bytes())
+                diskBytes >= 0
+                        ? String.format(Locale.ROOT, "%.1f", (double) diskBytes / load.bytes())
                         : "");
+    }
+
+    /** Ashlar relative to the floor and to a baseline build, and NVMe/TCP relative to iSCSI. */
+    private String ratios() {
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(List.of("load, in flight", "ratio", "rate", "goal", "CPU each", "goal"));
+        for (Row row : Row.values()) {
+            if (row.isSteadyLoad()) {
+                Measurement ashlar = get(Contestant.ASHLAR, row);
+                addRatio(
+                        lines,
+                        row,
+                        "Ashlar / floor",
+                        ashlar,
+                        get(Contestant.FLOOR, row),
+                        row.floorRateGoal(),
+                        row.floorCpuGoal());
+                addRatio(
+                        lines,
+                        row,
+                        "Ashlar / baseline",
+                        ashlar,
+                        get(Contestant.BASELINE, row),
+                        0,
+                        0);
+                addRatio(lines, row, "NVMe/TCP / iSCSI", get(Contestant.NVME, row), ashlar, 1, 0);
+            }
+        }
+        return lines.size() > 1 ? table(lines) + "\n" : "";
+    }
+
+    private static void addRatio(
+            List<List<String>> lines,
+            Row row,
+            String name,
+            @Nullable Measurement measured,
+            @Nullable Measurement reference,
+            double rateGoal,
+            double cpuGoal) {
+        if (measured != null && reference != null) {
+            lines.add(
+                    List.of(
+                            row.text(),
+                            name,
+                            String.format(
+                                    Locale.ROOT,
+                                    "%.2f",
+                                    measured.perSecond() / reference.perSecond()),
+                            goal(rateGoal),
+                            String.format(
+                                    Locale.ROOT,
+                                    "%.2f",
+                                    measured.cpuMicros() / reference.cpuMicros()),
+                            goal(cpuGoal)));
+        }
     }
 
     private String others() {
@@ -167,6 +225,15 @@ final class Figures {
                             ratio(Row.FIRST.rateGoal())));
         }
         for (Contestant store : Contestant.values()) {
+            Measurement rebuild = get(store, Row.REBUILD);
+            if (rebuild != null) {
+                String rate =
+                        number(rebuild.perSecond())
+                                + " MiB/s, "
+                                + number(rebuild.load().operations())
+                                + " MiB";
+                lines.add(List.of(Row.REBUILD.text(), store.text(), rate, ""));
+            }
             Of of = stores.get(store.id());
             for (Map.Entry<String, Measurement> row :
                     of == null ? List.<Map.Entry<String, Measurement>>of() : of.rows().entrySet()) {

@@ -8,6 +8,7 @@ package io.ashlar.benchmarks.peers;
  * @param cpuSeconds of all processes of the store, in user and system mode
  * @param otherCpuSeconds of this machine, the initiator's aside: kernel threads, and what disturbs
  * @param diskBytes written to the disk by whoever it was; negative if that cannot be known
+ * @param diskBytesRead read from it, likewise
  * @param memoryBytes resident in the end
  */
 record Measurement(
@@ -16,6 +17,7 @@ record Measurement(
         double cpuSeconds,
         double otherCpuSeconds,
         long diskBytes,
+        long diskBytesRead,
         long memoryBytes) {
 
     double perSecond() {

@@ -14,6 +14,11 @@ final class Meter {
     private static final double TICKS_PER_SECOND = 100;
 
     private static final int SECTOR_BYTES = 512;
+
+    /** Columns of a block device's {@code stat} file. */
+    private static final int SECTORS_READ = 2;
+
+    private static final int SECTORS_WRITTEN = 6;
     private static final Duration SYNC_LIMIT = Duration.ofMinutes(2);
 
     private final Workplace place;
@@ -27,7 +32,8 @@ final class Meter {
     /** Measures from the start of a load until all that it wrote is on the disk. */
     Measurement of(Supplier<Initiator.Report> load) {
         sync(); // what was written before is none of it
-        long diskBytes = diskBytes();
+        long diskBytes = diskBytes(SECTORS_WRITTEN);
+        long diskBytesRead = diskBytes(SECTORS_READ);
         double cpu = storeCpu();
         double machineCpu = machineCpu();
         long begun = System.nanoTime();
@@ -36,9 +42,10 @@ final class Meter {
         double cpuSeconds = storeCpu() - cpu;
         double others = machineCpu() - machineCpu - cpuSeconds - report.cpuSeconds();
         sync();
-        long written = diskBytes < 0 ? -1 : diskBytes() - diskBytes;
+        long written = diskBytes < 0 ? -1 : diskBytes(SECTORS_WRITTEN) - diskBytes;
+        long read = diskBytesRead < 0 ? -1 : diskBytes(SECTORS_READ) - diskBytesRead;
         return new Measurement(
-                report, seconds, cpuSeconds, Math.max(0, others), written, memoryBytes());
+                report, seconds, cpuSeconds, Math.max(0, others), written, read, memoryBytes());
     }
 
     /** Measures a store that nobody uses. */
@@ -82,15 +89,15 @@ final class Meter {
         return pages * 4096;
     }
 
-    /** What was written to the disk below the workplace since the machine was started, or -1. */
-    private long diskBytes() {
+    /** A counter of the disk below the workplace, or -1. */
+    private long diskBytes(int column) {
         try {
             long device = (Long) Files.getAttribute(place.directory(), "unix:dev");
             long major = (device >> 8) & 0xfff;
             long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
             Path stat = Path.of("/sys/dev/block/%s:%s/stat".formatted(major, minor));
             return Files.exists(stat)
-                    ? Long.parseLong(read(stat).strip().split(" +")[6]) * SECTOR_BYTES
+                    ? Long.parseLong(read(stat).strip().split(" +")[column]) * SECTOR_BYTES
                     : -1;
         } catch (IOException e) {
             throw new BenchmarkException(place.directory() + " has no device: " + e.getMessage());

@@ -1,39 +1,41 @@
 package io.ashlar.benchmarks.peers;
 
+import io.ashlar.benchmarks.peers.Comparison.Subject;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Ashlar beside Ceph and tgt, on this machine, one after the other. */
+/** Ashlar beside the machine's floor, another build of itself, Ceph and tgt. */
 @Command(
         name = "bin/test bench peers",
         description = {
-            "Loads Ashlar, Ceph and tgt in turn, by the same initiator, and prints how they compare.",
+            "Loads Ashlar, the floor, Ceph and tgt in turn, and prints how they compare.",
             "All of it runs on loopback, in a temporary directory below benchmarks/target. It needs"
                     + " a quiet machine and root."
         },
         sortOptions = false,
         mixinStandardHelpOptions = true)
 final class PeersBenchmark implements Runnable {
+    private static final String DEMO = "demo";
     private static final int FIRST_SECONDS = 12;
-    private static final int NATIVE_WARM_UP_SECONDS = 12;
-    private static final Duration CALM = Duration.ofSeconds(20);
+    private static final int SHORT_WARM_UP_SECONDS = 12;
 
     @Option(
             names = "--stores",
             split = ",",
             paramLabel = "STORE",
-            description = {
-                "Of ashlar, replicated, encrypted, ceph and tgt; default: all.",
-                "'--stores ashlar,tgt' leaves Ceph out."
-            })
-    private List<String> stores = List.of("ashlar", "replicated", "encrypted", "ceph", "tgt");
+            description =
+                    "Of ashlar (over iSCSI), nvme, replicated, encrypted, floor, ceph and tgt; default: all.")
+    private List<String> stores =
+            List.of("ashlar", "nvme", "replicated", "encrypted", "floor", "ceph", "tgt");
 
     @Option(
             names = "--rows",
@@ -41,30 +43,40 @@ final class PeersBenchmark implements Runnable {
             paramLabel = "ROW",
             description =
                     "Of write-4k-1, write-4k-32, read-4k-1, read-4k-32, write-256k-8, read-256k-8,"
-                            + " first and idle; default: all.")
-    private List<String> rows =
-            List.of(
-                    "write-4k-1",
-                    "write-4k-32",
-                    "read-4k-1",
-                    "read-4k-32",
-                    "write-256k-8",
-                    "read-256k-8",
-                    "first",
-                    "idle");
+                            + " uncached-4k-32, aged-256k-8, rebuild, first and idle; default: all.")
+    private List<String> rows = Arrays.stream(Row.values()).map(Row::id).toList();
+
+    @Option(
+            names = "--build",
+            paramLabel = "DIR",
+            description = "The built source tree to measure; default: this one.")
+    private @Nullable Path build;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIR",
+            description =
+                    "Another built source tree, which runs at the same time and is loaded in turn.")
+    private @Nullable Path baseline;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Per row and store; the median counts. Default: ${DEFAULT-VALUE}.")
+    private int rounds = 3;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "For each row; default: ${DEFAULT-VALUE}.")
-    private int seconds = 10;
+            description = "Of each round; default: ${DEFAULT-VALUE}.")
+    private int seconds = 2;
 
     @Option(
             names = "--warm-up",
             paramLabel = "N",
             description =
-                    "Seconds of all loads before the first of Ashlar's is measured; default:"
-                            + " ${DEFAULT-VALUE}. Others get 12 at most.")
+                    "Seconds of load on each cluster of Ashlar before it is measured; default:"
+                            + " ${DEFAULT-VALUE}. Other stores get 12 at most.")
     private int warmUp = 60;
 
     @Option(
@@ -100,32 +112,36 @@ final class PeersBenchmark implements Runnable {
 
     @Override
     public void run() {
-        List<Contestant> contestants = stores.stream().map(Contestant::of).sorted().toList();
-        List<Row> wanted = rows.stream().map(Row::of).sorted().toList();
+        if (rounds < 1 || seconds < 1 || mebibytes < 1 || warmUp < 0) {
+            throw new BenchmarkException(
+                    "--rounds, --seconds and --size must be at least 1, and --warm-up at least 0");
+        }
+        Set<Contestant> contestants = EnumSet.noneOf(Contestant.class);
+        stores.forEach(id -> contestants.add(Contestant.of(id)));
+        if (baseline != null) {
+            contestants.add(Contestant.BASELINE);
+        } else if (contestants.contains(Contestant.BASELINE)) {
+            throw new BenchmarkException("the store 'baseline' needs --baseline DIR");
+        }
+        List<Row> wanted = rows.stream().map(Row::of).distinct().sorted().toList();
         Figures figures =
                 new Figures(
                         home.resolve("benchmarks/target")
                                 .resolve(fio ? "peers-fio.json" : "peers.json"),
                         add);
-        List<Contestant> ashlar = contestants.stream().filter(Contestant::isAshlar).toList();
-        if (!ashlar.isEmpty()) {
-            try (Workplace place = new Workplace(home)) {
-                ashlar(place, ashlar, wanted, figures);
-            }
+        // The daemons of Ceph would disturb the others, so the peers run by themselves.
+        List<Contestant> peers =
+                contestants.stream()
+                        .filter(one -> one == Contestant.CEPH || one == Contestant.TGT)
+                        .toList();
+        peers.forEach(contestants::remove);
+        try (Workplace place = new Workplace(home)) {
+            sideBySide(place, contestants, wanted, figures);
         }
-        for (Contestant contestant : contestants) {
-            if (!contestant.isAshlar()) {
+        for (Contestant peer : peers) {
+            if (wanted.stream().anyMatch(peer::runs)) {
                 try (Workplace place = new Workplace(home)) {
-                    Initiator initiator = new Initiator(place, fio);
-                    Store store =
-                            contestant == Contestant.CEPH
-                                    ? new CephCluster(place, mebibytes)
-                                    : TgtServer.ofFile(place, mebibytes);
-                    var run = new Run(place, initiator, contestant, store, figures);
-                    run.loads(wanted, Math.min(warmUp, NATIVE_WARM_UP_SECONDS));
-                    if (wanted.contains(Row.IDLE)) {
-                        run.idle(0);
-                    }
+                    peer(place, peer, wanted, figures);
                 }
             }
         }
@@ -136,107 +152,128 @@ final class PeersBenchmark implements Runnable {
         }
     }
 
-    private void ashlar(
-            Workplace place, List<Contestant> contestants, List<Row> wanted, Figures figures) {
+    private void peer(Workplace place, Contestant peer, List<Row> wanted, Figures figures) {
         Initiator initiator = new Initiator(place, fio);
-        AshlarCluster cluster = new AshlarCluster(place, mebibytes);
-        Run plain = new Run(place, initiator, Contestant.ASHLAR, cluster.volume("demo"), figures);
-        if (wanted.contains(Row.FIRST) && contestants.contains(Contestant.ASHLAR)) {
-            plain.measure(Row.FIRST, FIRST_SECONDS);
+        Comparison comparison = new Comparison(place, initiator, figures);
+        Store store =
+                peer == Contestant.CEPH
+                        ? new CephCluster(place, mebibytes)
+                        : TgtServer.ofFile(place, mebibytes);
+        Subject subject = new Subject(peer, store, null);
+        List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
+        initiator.fill(store.lun());
+        comparison.warmUp(subject, loads, Math.min(warmUp, SHORT_WARM_UP_SECONDS));
+        loads.forEach(row -> comparison.measure(List.of(subject), row, rounds, seconds));
+        if (wanted.contains(Row.IDLE)) {
+            comparison.idle(subject, 0);
         }
-        int stillCold = warmUp;
-        for (Contestant contestant : contestants) {
-            Run run = plain;
-            if (contestant != Contestant.ASHLAR) {
-                cluster.create(contestant.id(), mebibytes, contestant.settings());
-                Store volume = cluster.volume(contestant.id());
-                run = new Run(place, initiator, contestant, volume, figures);
+    }
+
+    private void sideBySide(
+            Workplace place, Set<Contestant> contestants, List<Row> wanted, Figures figures) {
+        Initiator initiator = new Initiator(place, fio);
+        Comparison comparison = new Comparison(place, initiator, figures);
+        List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
+        List<Subject> subjects = new ArrayList<>();
+        List<AshlarCluster> clusters = new ArrayList<>();
+        List<Contestant> own =
+                contestants.stream()
+                        .filter(one -> one.isAshlar() && one != Contestant.BASELINE)
+                        .toList();
+        Path tree = built(build == null ? home : build);
+        Path other = baseline == null ? null : built(baseline);
+        if (!own.isEmpty()) {
+            clusters.add(new AshlarCluster(place, tree, mebibytes, 0, ""));
+            subjects.addAll(prepare(comparison, initiator, clusters.getLast(), own, wanted));
+        }
+        if (other != null) {
+            clusters.add(new AshlarCluster(place, other, mebibytes, 1, ""));
+            subjects.addAll(
+                    prepare(
+                            comparison,
+                            initiator,
+                            clusters.getLast(),
+                            List.of(Contestant.BASELINE),
+                            wanted));
+        }
+        if (contestants.contains(Contestant.FLOOR)) {
+            subjects.add(new Subject(Contestant.FLOOR, new Floor(place, mebibytes), null));
+        }
+        for (Row row : loads) {
+            if (row == Row.AGED_256K_8) {
+                clusters.forEach(cluster -> initiator.age(cluster.volume(DEMO).lun()));
             }
-            run.loads(wanted, stillCold);
-            stillCold = 0;
+            comparison.measure(subjects, row, rounds, seconds);
         }
-        if (wanted.contains(Row.IDLE) && contestants.contains(Contestant.ASHLAR)) {
-            plain.idle(0);
-            if (volumes > 0) {
+        for (Subject subject : subjects) {
+            AshlarCluster cluster = subject.cluster();
+            if (cluster != null
+                    && wanted.contains(Row.IDLE)
+                    && subject.contestant().runs(Row.IDLE)) {
+                comparison.idle(subject, 0);
+            }
+            if (cluster != null
+                    && wanted.contains(Row.REBUILD)
+                    && subject.contestant().runs(Row.REBUILD)) {
+                long filled =
+                        1
+                                + subjects.stream()
+                                        .filter(one ->
+                                                one.cluster() == cluster
+                                                        && hasOwnVolume(one.contestant()))
+                                        .count();
+                comparison.rebuild(subject, cluster, (filled * mebibytes) << 20);
+            }
+            if (cluster != null && volumes > 0 && subject.contestant().runs(Row.IDLE)) {
                 for (int i = 1; i <= volumes; i++) {
                     cluster.create("idle-" + i, 1024, Map.of());
                 }
-                plain.idle(volumes);
+                comparison.idle(subject, volumes);
             }
         }
     }
 
-    /** One store while it runs. */
-    private final class Run {
-        private final Initiator initiator;
-        private final Contestant contestant;
-        private final Store store;
-        private final Figures figures;
-        private final Meter meter;
-        private final String version;
-
-        Run(
-                Workplace place,
-                Initiator initiator,
-                Contestant contestant,
-                Store store,
-                Figures figures) {
-            this.initiator = initiator;
-            this.contestant = contestant;
-            this.store = store;
-            this.figures = figures;
-            this.meter = new Meter(place, store);
-            this.version =
-                    store.version()
-                            + ", "
-                            + DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT)
-                                    .format(LocalDateTime.now());
+    /** Creates, fills and warms up the contestants' volumes in a cluster that has just started. */
+    private List<Subject> prepare(
+            Comparison comparison,
+            Initiator initiator,
+            AshlarCluster cluster,
+            List<Contestant> contestants,
+            List<Row> wanted) {
+        if (wanted.contains(Row.FIRST) && contestants.contains(Contestant.ASHLAR)) {
+            Subject cold = new Subject(Contestant.ASHLAR, cluster.volume(DEMO), cluster);
+            comparison.measure(List.of(cold), Row.FIRST, 1, FIRST_SECONDS);
         }
-
-        void loads(List<Row> wanted, int warmUpSeconds) {
-            List<Row> loads = wanted.stream().filter(Row::isForAll).toList();
-            if (loads.isEmpty()) {
-                return;
+        initiator.fill(cluster.volume(DEMO).lun());
+        List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
+        List<Subject> subjects = new ArrayList<>();
+        for (Contestant contestant : contestants) {
+            Store store =
+                    cluster.volume(
+                            DEMO,
+                            contestant == Contestant.NVME ? Lun.Protocol.NVME : Lun.Protocol.ISCSI);
+            if (hasOwnVolume(contestant)) {
+                cluster.create(contestant.id(), mebibytes, contestant.settings());
+                store = cluster.volume(contestant.id());
+                initiator.fill(store.lun());
             }
-            initiator.fill(store.lun());
-            for (Row row : warmUpSeconds == 0 ? List.<Row>of() : loads) {
-                initiator.run(store.lun(), row.load(), Math.max(1, warmUpSeconds / loads.size()));
-            }
-            for (Row row : loads) {
-                measure(row, seconds);
-            }
+            subjects.add(new Subject(contestant, store, cluster));
         }
+        // Most code is common to them, and is compiled for what all of them do.
+        subjects.forEach(subject ->
+                comparison.warmUp(subject, loads, Math.ceilDiv(warmUp, subjects.size())));
+        return subjects;
+    }
 
-        void measure(Row row, int duration) {
-            Lun lun = store.lun();
-            Measurement measured = meter.of(() -> initiator.run(lun, row.load(), duration));
-            figures.put(contestant, version, row, measured);
-            say(
-                    row.text(),
-                    String.format(
-                            Locale.ROOT,
-                            "%,.0f per second, CPU us each: %.0f, initiator %.0f, others %.0f",
-                            measured.perSecond(),
-                            measured.cpuMicros(),
-                            measured.load().cpuSeconds() * 1e6 / measured.load().operations(),
-                            measured.otherCpuSeconds() * 1e6 / measured.load().operations()));
-        }
+    private static boolean hasOwnVolume(Contestant contestant) {
+        return !contestant.settings().isEmpty();
+    }
 
-        void idle(int more) {
-            Workplace.sleep(CALM);
-            Measurement measured = meter.idle(CALM);
-            if (more == 0) {
-                figures.put(contestant, version, Row.IDLE, measured);
-            } else {
-                figures.putIdle(contestant, version, more, measured);
-            }
-            say(
-                    "idle" + (more == 0 ? "" : ", " + more + " volumes"),
-                    String.format(Locale.ROOT, "%.3f of a processor", measured.cores()));
+    private static Path built(Path tree) {
+        if (!Files.isDirectory(tree.resolve("cli/target/dist/lib"))) {
+            throw new BenchmarkException(
+                    tree + " is not a built source tree; run 'bin/ashlar --version' there");
         }
-
-        private void say(String what, String measured) {
-            System.out.println(contestant.text() + ": " + what + ": " + measured);
-        }
+        return tree.toAbsolutePath().normalize();
     }
 }

@@ -1,10 +1,37 @@
 package io.ashlar.benchmarks.peers;
 
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine;
 
-/** How the programs of this package end. */
+/** Runs the programs of this package, and compiles those in C. */
 final class Programs {
+    private static final Duration COMPILE_LIMIT = Duration.ofMinutes(1);
+
     private Programs() {}
+
+    /** Compiles sources of {@code src/main/c} into a program that is named after the first. */
+    static Path compile(Workplace place, String... sources) {
+        Path program = place.directory().resolve(sources[0]);
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                "gcc",
+                                "-std=gnu11",
+                                "-O2",
+                                "-Wall",
+                                "-Wextra",
+                                "-Werror",
+                                "-o",
+                                program.toString()));
+        for (String source : sources) {
+            command.add(place.home().resolve("benchmarks/src/main/c/" + source + ".c").toString());
+        }
+        place.run(COMPILE_LIMIT, command);
+        return program;
+    }
 
     /** Runs one and returns its exit code; what went wrong is told in words. */
     static int run(Object program, String... arguments) {

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is measured, with its goals: Ashlar's rate and CPU for an operation, as parts of Ceph's. */
+/** What is measured, with goals for Ashlar's rate and CPU per operation, relative to Ceph's. */
 enum Row {
     WRITE_4K_1("write-4k-1", "random write 4 KiB, 1", new Load("randwrite", 4096, 1), 5, 0),
     WRITE_4K_32("write-4k-32", "random write 4 KiB, 32", new Load("randwrite", 4096, 32), 10, 0.1),
@@ -12,6 +12,21 @@ enum Row {
     READ_4K_32("read-4k-32", "random read 4 KiB, 32", new Load("randread", 4096, 32), 8, 0.125),
     WRITE_256K_8("write-256k-8", "write 256 KiB, 8", new Load("write", 256 << 10, 8), 2.2, 0.333),
     READ_256K_8("read-256k-8", "read 256 KiB, 8", new Load("read", 256 << 10, 8), 3, 0.5),
+    UNCACHED_4K_32(
+            "uncached-4k-32",
+            "random read 4 KiB, 32, not cached",
+            new Load("readonce", 4096, 32),
+            0,
+            0),
+    /** After every block was overwritten once, in random order. */
+    AGED_256K_8(
+            "aged-256k-8",
+            "random read 256 KiB, 8, aged, not cached",
+            new Load("readonce", 256 << 10, 8),
+            0,
+            0),
+    /** One operation is 1 MiB. */
+    REBUILD("rebuild", "rebuild of an empty node", null, 0, 0),
     /** Ashlar alone; the goal is a part of its own rate when it is warm. */
     FIRST("first", "first 12 s", new Load("randwrite", 4096, 1), 0.5, 0),
     /** The goal is in processors. */
@@ -61,9 +76,33 @@ enum Row {
         return load;
     }
 
-    /** Whether all stores are loaded with it. */
-    boolean isForAll() {
-        return this != FIRST && this != IDLE;
+    /** Whether it is measured in rounds on a warm store. */
+    boolean isSteadyLoad() {
+        return load != null && this != FIRST;
+    }
+
+    boolean isUncached() {
+        return load != null && load.isReadOnce();
+    }
+
+    /** The least rate relative to the floor's; 0 if there is no goal. */
+    double floorRateGoal() {
+        return switch (this) {
+            case WRITE_4K_1, WRITE_4K_32 -> 0.6;
+            case WRITE_256K_8 -> 1;
+            case UNCACHED_4K_32 -> 0.5;
+            case AGED_256K_8 -> 0.7;
+            default -> 0;
+        };
+    }
+
+    /** The most CPU per operation relative to the floor's; 0 if there is no goal. */
+    double floorCpuGoal() {
+        return switch (this) {
+            case WRITE_4K_32 -> 5;
+            case WRITE_256K_8 -> 2.5;
+            default -> 0;
+        };
     }
 
     /** 0 if there is none. */

@@ -91,7 +91,7 @@ final class TgtServer implements Store {
 
     @Override
     public Lun lun() {
-        return new Lun(address, PORT, TARGET, 1);
+        return new Lun(Lun.Protocol.ISCSI, address, PORT, TARGET, 1);
     }
 
     @Override

@@ -89,6 +89,20 @@ final class Workplace implements AutoCloseable {
         }
     }
 
+    /** Starts a program, and waits until it prints "ready". */
+    Process startUntilReady(String name, Duration limit, List<String> command) {
+        Process process = start(name, command);
+        await(
+                name + " is ready",
+                limit,
+                () -> said(name).lines().anyMatch("ready"::equals) || !process.isAlive(),
+                () -> said(name));
+        if (!process.isAlive()) {
+            throw new BenchmarkException(said(name));
+        }
+        return process;
+    }
+
     /** Runs a program to its end and returns what it said. */
     String run(Duration limit, List<String> command) {
         String name = "command-" + Path.of(command.getFirst()).getFileName();

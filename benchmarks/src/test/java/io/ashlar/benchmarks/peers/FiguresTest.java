@@ -31,6 +31,21 @@ final class FiguresTest {
     }
 
     @Test
+    void relatesAshlarToTheFloorAndTheBaselineAndNvmeToIscsi() {
+        var figures = new Figures(directory.resolve("figures.json"), false);
+        figures.put(Contestant.FLOOR, "", Row.WRITE_4K_32, measured(20_000, 1));
+        figures.put(Contestant.ASHLAR, "", Row.WRITE_4K_32, measured(10_000, 2));
+        figures.put(Contestant.BASELINE, "", Row.WRITE_4K_32, measured(8_000, 2));
+        figures.put(Contestant.NVME, "", Row.WRITE_4K_32, measured(11_000, 1.1));
+
+        assertThat(figures.toString().replaceAll(" +", " "))
+                .contains(
+                        "| Ashlar / floor | 0.50 | 0.60 | 4.00 | 5.0 |",
+                        "| Ashlar / baseline | 1.25 | | 0.80 | |",
+                        "| NVMe/TCP / iSCSI | 1.10 | 1.0 | 0.50 | |");
+    }
+
+    @Test
     void replacesWhatADocumentHas() throws IOException {
         String document = "Before\n\n<!-- bench peers -->\n\nold\n\n<!-- end -->\n\nAfter\n";
         Path file = Files.writeString(directory.resolve("figures.md"), document);
@@ -49,6 +64,6 @@ final class FiguresTest {
     private static Measurement measured(long operations, double cpuSeconds) {
         long bytes = operations * 4096;
         var load = new Initiator.Report(operations, bytes, 10, 100, 200, 300, 400, 0, 0.1);
-        return new Measurement(load, 10, cpuSeconds, 0, bytes * 2, 1);
+        return new Measurement(load, 10, cpuSeconds, 0, bytes * 2, 0, 1);
     }
 }
