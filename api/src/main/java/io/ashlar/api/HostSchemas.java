@@ -32,12 +32,16 @@ public final class HostSchemas {
      *
      * @param chap what is asked of it at a login; its secrets are never shown
      * @param nqns other names, by which it connects with NVMe
+     * @param dhchap how it authenticates over NVMe with DH-HMAC-CHAP
+     * @param tls whether it must connect over NVMe with TLS
      */
     public record Host(
             String name,
             @Nullable Chap chap,
             List<Mapping> mappings,
-            @Nullable List<String> nqns) {}
+            @Nullable List<String> nqns,
+            @Nullable Chap dhchap,
+            @Nullable Boolean tls) {}
 
     /** Request: a new host group. */
     public record CreateHostGroup(@Nullable String name) {}
@@ -55,6 +59,27 @@ public final class HostSchemas {
         @Override
         public String toString() {
             return "HostChap[***]";
+        }
+    }
+
+    /**
+     * Request: a host's DH-HMAC-CHAP keys, in the DHHC-1 format.
+     *
+     * @param secret authenticates the host
+     * @param controllerSecret authenticates the controller, if the host asks
+     */
+    public record HostDhchap(@Nullable String secret, @Nullable String controllerSecret) {
+        @Override
+        public String toString() {
+            return "HostDhchap[***]";
+        }
+    }
+
+    /** Request: a host's pre-shared key for TLS, in the NVMeTLSkey-1 format. */
+    public record HostTls(@Nullable String secret) {
+        @Override
+        public String toString() {
+            return "HostTls[***]";
         }
     }
 

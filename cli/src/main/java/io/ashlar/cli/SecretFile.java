@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.NvmeKey;
 import io.ashlar.common.Reason;
 import io.ashlar.common.SavedText;
 import java.io.IOException;
@@ -35,6 +36,17 @@ public final class SecretFile {
                             + " printable ASCII characters without spaces");
         }
         return secret;
+    }
+
+    /**
+     * @throws CliException if it cannot be read or holds no such key; its contents are not shown
+     */
+    static NvmeKey read(String name, NvmeKey.Kind kind) {
+        try {
+            return NvmeKey.parse(kind, text(name));
+        } catch (NvmeKey.InvalidException e) {
+            throw CliException.failed(name + ": " + e.getMessage());
+        }
     }
 
     /** The stripped text of a file, or of standard input for {@code -}. */

@@ -5,6 +5,7 @@ import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.ByteSize;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -453,8 +454,20 @@ public final class StatusText {
                 + (host.nqns() == null || host.nqns().isEmpty()
                         ? ""
                         : "\nNVMe  " + String.join(", ", host.nqns()))
+                + nvmeKeys(host)
                 + "\n\n"
                 + mappings(host.mappings());
+    }
+
+    private static String nvmeKeys(HostSchemas.Host host) {
+        List<String> keys = new ArrayList<>();
+        if (host.dhchap() != null && host.dhchap() != HostSchemas.Chap.NONE) {
+            keys.add(chap(host.dhchap()) + " DH-HMAC-CHAP");
+        }
+        if (Boolean.TRUE.equals(host.tls())) {
+            keys.add("TLS");
+        }
+        return keys.isEmpty() ? "" : "\nkeys  " + String.join(", ", keys);
     }
 
     private static String chap(HostSchemas.@Nullable Chap chap) {

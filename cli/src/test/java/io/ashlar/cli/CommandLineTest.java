@@ -489,6 +489,38 @@ class CommandLineTest {
         assertThat(err.toString()).contains("warning", "loses its NVMe disks");
     }
 
+    /** Protects NVMe keys: a generated one is printed as it was sent, a given one never. */
+    @Test
+    void nvmeKeysAreGeneratedOrReadFromFiles() throws IOException {
+        answers.put("/v1/hosts/h/dhchap", "{\"name\": \"h\"}");
+        answers.put("/v1/hosts/h/tls", "{\"name\": \"h\"}");
+        assertThat(ashlar("host", "dhchap", "h", "--generate", "--mutual", "--api", api)).isZero();
+        String[] keys =
+                out.toString()
+                        .lines()
+                        .skip(1)
+                        .map(line -> line.substring(16))
+                        .toArray(String[]::new);
+        assertThat(keys)
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allMatch(key -> key.startsWith("DHHC-1:01:"));
+        assertThat(requests.getLast())
+                .startsWith("PUT /v1/hosts/h/dhchap ")
+                .containsSubsequence(keys);
+        String key = "NVMeTLSkey-1:01:VRLbtnN9AQb2WXW3c9+wEf/DRLz0QuLdbYvEhwtdWwNf9LrZ:";
+        String saved = file("\uFEFF" + key + "\r\n");
+        assertThat(ashlar("host", "tls", "h", "--key-file", saved, "--api", api)).isZero();
+        assertThat(requests.getLast()).startsWith("PUT /v1/hosts/h/tls ").contains(key);
+        assertThat(ashlar("host", "tls", "h", "--none", "--force", "--api", api)).isZero();
+        assertThat(requests.getLast()).startsWith("DELETE /v1/hosts/h/tls ");
+        assertThat(queries).last().isEqualTo("force=true");
+        assertThat(ashlar("host", "dhchap", "h", "--key-file", saved, "--api", api)).isEqualTo(1);
+        assertThat(ashlar("host", "dhchap", "h", "--none", "--mutual", "--api", api)).isEqualTo(2);
+        assertThat(ashlar("host", "tls", "h", "--none", "--generate", "--api", api)).isEqualTo(2);
+        assertThat(out.toString() + err).contains("gen-dhchap-key").doesNotContain("VRLb");
+    }
+
     /** Protects what is asked of a pool on its way to the node, and what is left to it. */
     @Test
     void poolsAreCreatedAndListed() {

@@ -22,6 +22,13 @@ public record ChapSecrets(Secret initiator, Optional<Secret> target) {
     public static final ChapSecrets UNREADABLE =
             new ChapSecrets(Secret.of(Nonces.system().next(BYTES_MAX)), Optional.empty());
 
+    /**
+     * Stands for those of a host that has NVMe keys and no CHAP secret: it must authenticate, and
+     * over iSCSI it cannot. Random, like {@link #UNREADABLE}.
+     */
+    public static final ChapSecrets MISSING =
+            new ChapSecrets(Secret.of(Nonces.system().next(BYTES_MAX)), Optional.empty());
+
     /** Why no host and target can use them, and what to do; nothing if they can. */
     public Optional<String> problem() {
         if (!isFit(initiator) || target.filter(secret -> !isFit(secret)).isPresent()) {

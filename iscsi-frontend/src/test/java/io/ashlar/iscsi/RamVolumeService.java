@@ -3,6 +3,7 @@ package io.ashlar.iscsi;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Secret;
@@ -45,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -300,6 +302,16 @@ public final class RamVolumeService implements VolumeService {
             }
 
             @Override
+            public NvmeKeys nvmeKeys(String nqn) {
+                return NvmeKeys.NONE;
+            }
+
+            @Override
+            public OptionalInt controllerRange() {
+                return OptionalInt.empty();
+            }
+
+            @Override
             public Optional<ChapSecrets> chap(String host) {
                 return all.chap(host);
             }
@@ -353,6 +365,16 @@ public final class RamVolumeService implements VolumeService {
     /** What a host must log in with from now on. */
     public void chap(String host, ChapSecrets secrets) {
         chap.put(host, secrets);
+    }
+
+    @Override
+    public NvmeKeys nvmeKeys(String nqn) {
+        return NvmeKeys.NONE;
+    }
+
+    @Override
+    public OptionalInt controllerRange() {
+        return OptionalInt.empty();
     }
 
     @Override

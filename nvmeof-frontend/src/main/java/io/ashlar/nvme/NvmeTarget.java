@@ -1,5 +1,6 @@
 package io.ashlar.nvme;
 
+import io.ashlar.common.Nonces;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.controller.ControllerLimits;
 import io.ashlar.nvme.controller.Controllers;
@@ -55,7 +56,7 @@ public final class NvmeTarget implements AutoCloseable {
             VolumeService volumes,
             MemoryBudget budget,
             TransportLoops loops) {
-        Controllers controllers = new Controllers(volumes.localNode());
+        Controllers controllers = new Controllers();
         TargetContext target =
                 new TargetContext(
                         config.subsystem(),
@@ -71,7 +72,8 @@ public final class NvmeTarget implements AutoCloseable {
                                 config.inFlightBytesMax(),
                                 CONNECT_SECONDS),
                         controllers,
-                        budget);
+                        budget,
+                        Nonces.system());
         Places places = places(config.connectionsMax());
         Places halfOpen = places(Math.max(1, config.connectionsMax() / 2));
         NvmeServer queues =

@@ -3,6 +3,7 @@ package io.ashlar.nvme;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -10,6 +11,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
+import org.bouncycastle.tls.TlsClient;
+import org.bouncycastle.tls.TlsClientProtocol;
 
 /**
  * A host's end of one NVMe/TCP connection, one command at a time, written from the specification
@@ -34,6 +37,7 @@ final class HostQueue implements AutoCloseable {
 
     private final Socket socket = new Socket();
     private final DataInputStream in;
+    private final OutputStream output;
     private final boolean headerDigest;
     private final boolean dataDigest;
     private final int transferBytesMax;
@@ -41,10 +45,26 @@ final class HostQueue implements AutoCloseable {
 
     HostQueue(InetSocketAddress address, boolean headerDigest, boolean dataDigest)
             throws IOException {
+        this(address, headerDigest, dataDigest, null);
+    }
+
+    /**
+     * @param tls null for none
+     */
+    HostQueue(InetSocketAddress address, boolean headerDigest, boolean dataDigest, TlsClient tls)
+            throws IOException {
         socket.connect(address, TIMEOUT_MILLIS);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
-        in = new DataInputStream(socket.getInputStream());
+        if (tls == null) {
+            in = new DataInputStream(socket.getInputStream());
+            output = socket.getOutputStream();
+        } else {
+            var session = new TlsClientProtocol(socket.getInputStream(), socket.getOutputStream());
+            session.connect(tls);
+            in = new DataInputStream(session.getInputStream());
+            output = session.getOutputStream();
+        }
         this.headerDigest = headerDigest;
         this.dataDigest = dataDigest;
         ByteBuffer request = header(0x00, 128);
@@ -62,7 +82,7 @@ final class HostQueue implements AutoCloseable {
     }
 
     void send(byte[] bytes) throws IOException {
-        socket.getOutputStream().write(bytes);
+        output.write(bytes);
     }
 
     private static byte[] crc(byte[] bytes) {

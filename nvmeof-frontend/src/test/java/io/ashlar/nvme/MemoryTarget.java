@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A target on the loopback address, and the hosts that a test connects to it. */
 final class MemoryTarget implements AutoCloseable {
-    private static final String SUBSYSTEM = "nqn.2026-11.io.ashlar:test";
+    static final String SUBSYSTEM = "nqn.2026-11.io.ashlar:test";
 
     /** One command of the largest size uses all of a connection's credit. */
     private static final int CREDIT_BYTES = 1 << 20;
@@ -27,6 +27,10 @@ final class MemoryTarget implements AutoCloseable {
                 new NvmeTargetConfig(
                         any, any, SUBSYSTEM, CREDIT_BYTES, NvmeTargetConfig.CONNECTIONS_MAX);
         target = NvmeTarget.start(config, volumes, budget, loops);
+    }
+
+    InetSocketAddress portal() {
+        return target.portals().getFirst();
     }
 
     ConnectedHost connect(int hostId) throws IOException {

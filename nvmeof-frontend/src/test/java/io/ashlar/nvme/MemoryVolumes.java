@@ -2,6 +2,7 @@ package io.ashlar.nvme;
 
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
@@ -34,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -62,6 +64,8 @@ final class MemoryVolumes implements VolumeService {
     private final Map<String, ChapSecrets> secrets = new ConcurrentHashMap<>();
     volatile NodeId owner = HERE;
     volatile boolean isReady = true;
+    volatile OptionalInt controllerRange = OptionalInt.of(HERE.value());
+    final Map<String, NvmeKeys> keys = new ConcurrentHashMap<>();
 
     /** What the next I/O fails with; null if it does not. */
     volatile IoError error;
@@ -119,6 +123,16 @@ final class MemoryVolumes implements VolumeService {
     @Override
     public synchronized SortedMap<Integer, VolumeInfo> volumes(String host) {
         return new TreeMap<>(volumes);
+    }
+
+    @Override
+    public NvmeKeys nvmeKeys(String nqn) {
+        return keys.getOrDefault(nqn, NvmeKeys.NONE);
+    }
+
+    @Override
+    public OptionalInt controllerRange() {
+        return controllerRange;
     }
 
     @Override

@@ -326,7 +326,7 @@ class NvmeTargetTest {
             assertThat(queue.configure(ENABLE).status()).isZero();
             int controller = controllerId(queue);
             try (HostQueue thief = open()) {
-                assertThat(thief.connect(1, controller, SUBSYSTEM, HostQueue.HOST).result())
+                assertThat(thief.connect(1, controller, SUBSYSTEM, HostQueue.HOST + "1").result())
                         .isEqualTo(0x1_0010);
             }
         }

@@ -5,6 +5,7 @@ import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Nonces;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Shard;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
@@ -53,6 +55,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -566,11 +569,15 @@ public final class VolumeNode {
         @Override
         public List<Portal> portals(HostProtocol protocol) {
             List<Portal> portals = new ArrayList<>();
-            for (NodeRecord node : metadata.state().nodes().values()) {
+            ControlState view = metadata.state();
+            for (NodeRecord node : view.nodes().values()) {
                 List<String> addresses =
                         switch (protocol) {
                             case ISCSI -> node.addresses().iscsiPortals();
-                            case NVME -> node.addresses().nvmePortals();
+                            case NVME ->
+                                    ControllerRanges.of(view, node.id()).isPresent()
+                                            ? node.addresses().nvmePortals()
+                                            : List.of();
                         };
                 for (String address : addresses) {
                     portals.add(Portals.parse(node.id(), address));
@@ -588,7 +595,24 @@ public final class VolumeNode {
         public Optional<ChapSecrets> chap(String host) {
             ControlState view = metadata.state();
             HostRecord known = view.hosts().get(view.knownName(host));
-            return known == null ? Optional.empty() : known.chap(keys.get());
+            if (known == null) {
+                return Optional.empty();
+            }
+            return known.hasSecrets() || known.nvme().isEmpty()
+                    ? known.chap(keys.get())
+                    : Optional.of(ChapSecrets.MISSING);
+        }
+
+        @Override
+        public NvmeKeys nvmeKeys(String nqn) {
+            ControlState view = metadata.state();
+            HostRecord known = view.hosts().get(view.knownName(nqn));
+            return known == null ? NvmeKeys.NONE : known.nvme().open(keys.get(), known.name());
+        }
+
+        @Override
+        public OptionalInt controllerRange() {
+            return ControllerRanges.of(metadata.state(), self.node());
         }
 
         @Override

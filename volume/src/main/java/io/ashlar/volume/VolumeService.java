@@ -2,10 +2,12 @@ package io.ashlar.volume;
 
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -44,11 +46,21 @@ public interface VolumeService {
     /**
      * What the host must prove itself with before it may log in, to discover or to use volumes.
      * Empty if nothing is asked of it, which holds for hosts that are not known, too. {@link
-     * ChapSecrets#UNREADABLE} if this node has no key for them: then it cannot log in here.
+     * ChapSecrets#UNREADABLE} if this node has no key for them: then it cannot log in here. {@link
+     * ChapSecrets#MISSING} if it has only NVMe keys.
      *
      * @param host initiator name, or NQN
      */
     Optional<ChapSecrets> chap(String host);
+
+    /**
+     * What the host must authenticate with over NVMe; {@link NvmeKeys#UNREADABLE} if this node
+     * cannot decrypt it. A host without keys cannot connect if it has a {@link #chap} secret.
+     */
+    NvmeKeys nvmeKeys(String nqn);
+
+    /** This node's range of NVMe controller ids, from 1 to 63; empty while it has none. */
+    OptionalInt controllerRange();
 
     /**
      * Path state of the volume by each node of the cluster, in order of node ids. Empty if there is

@@ -223,6 +223,13 @@ public final class LoginMachine {
                             + " has secrets that this node has no cluster key for; 'ashlar status'"
                             + " names the key");
         }
+        if (chap.filter(ChapSecrets.MISSING::equals).isPresent()) {
+            return refuse(
+                    request,
+                    LoginStatus.AUTHENTICATION_FAILURE,
+                    initiator
+                            + " has NVMe keys and no CHAP secret; set one with 'ashlar host chap'");
+        }
         authentication.begin(initiator, chap);
         negotiation.begin(discovery, request.tsih() != 0);
         identity =

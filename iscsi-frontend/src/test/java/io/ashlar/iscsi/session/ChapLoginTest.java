@@ -258,6 +258,13 @@ final class ChapLoginTest {
         assertRefused(offer("CHAP,None"), 0x0301);
     }
 
+    /** Protects a host that authenticates over NVMe: its name is no way in over iSCSI. */
+    @Test
+    void refusesAHostThatHasOnlyNvmeKeys() {
+        volumes.chap(Initiator.NAME, ChapSecrets.MISSING);
+        assertRefused(offer("CHAP,None"), REFUSED);
+    }
+
     /** Protects from replay: each connection has a challenge of its own, of 32 bytes. */
     @Test
     void challengesDiffer() {

@@ -1,6 +1,7 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.AccessKind;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -65,6 +67,16 @@ final class StampRecorder implements VolumeService {
     @Override
     public List<Portal> portals(io.ashlar.volume.HostProtocol protocol) {
         return below.portals(protocol);
+    }
+
+    @Override
+    public NvmeKeys nvmeKeys(String nqn) {
+        return NvmeKeys.NONE;
+    }
+
+    @Override
+    public OptionalInt controllerRange() {
+        return OptionalInt.empty();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.CachedWrites;
@@ -542,6 +543,18 @@ public sealed interface Command {
      * name that is taken away are closed.
      */
     record SetNqn(String host, String nqn, boolean isIts) implements Command {}
+
+    /**
+     * Sets, removes or re-encrypts the NVMe keys of a known host. Established queues are not
+     * affected.
+     *
+     * @param expected the keys that it has now
+     */
+    record SetNvmeKeys(String host, SealedNvmeKeys expected, SealedNvmeKeys keys)
+            implements Command {}
+
+    /** Gives a node a free range of NVMe controller ids, unless it has one. */
+    record ClaimControllerRange(NodeId node) implements Command {}
 
     /** Forgets a host that has no mappings, and its secrets. */
     record DeleteHost(String host) implements Command {}

@@ -95,6 +95,8 @@ public final class ControlStateMachine {
             case Command.CreateHost c -> HostRules.create(step, c);
             case Command.SetChap c -> HostRules.setChap(step, c);
             case Command.SetNqn c -> HostRules.setNqn(step, c);
+            case Command.SetNvmeKeys c -> HostRules.setNvmeKeys(step, c);
+            case Command.ClaimControllerRange c -> NodeRules.claimControllerRange(step, c);
             case Command.DeleteHost c -> HostRules.delete(step, c);
             case Command.MapVolume c -> HostRules.map(step, c);
             case Command.UnmapVolume c -> HostRules.unmap(step, c);

@@ -2,7 +2,6 @@ package io.ashlar.metadata.command;
 
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
@@ -55,21 +54,22 @@ final class HostRules {
 
     static Result setChap(Step step, Command.SetChap command) {
         ControlState state = step.state();
-        if (!state.hosts().containsKey(command.host())) {
+        HostRecord host = state.hosts().get(command.host());
+        if (host == null) {
             return unknownHost(step, command.host());
         }
         Optional<String> problem = command.chap().flatMap(ChapSecrets::problem);
         if (problem.isPresent()) {
             return step.rejected(Reason.INVALID, problem.get());
         }
-        return step.applied(
-                state.withHost(new HostRecord(command.host(), command.chap(), Optional.empty())));
+        return step.applied(state.withHost(host.withClear(command.chap())));
     }
 
     static Result sealChap(Step step, Command.SealChap command) {
         ControlState state = step.state();
-        return state.hosts().containsKey(command.host())
-                ? step.applied(state.withHost(sealed(command.host(), command.chap())))
+        HostRecord host = state.hosts().get(command.host());
+        return host != null
+                ? step.applied(state.withHost(host.with(command.chap())))
                 : unknownHost(step, command.host());
     }
 
@@ -83,11 +83,21 @@ final class HostRules {
             return step.rejected(
                     Reason.STALE, "the secrets of host " + host.name() + " were changed meanwhile");
         }
-        return step.applied(state.withHost(sealed(host.name(), command.chap())));
+        return step.applied(state.withHost(host.with(command.chap())));
     }
 
-    private static HostRecord sealed(String host, SealedChap chap) {
-        return new HostRecord(host, Optional.empty(), Optional.of(chap));
+    static Result setNvmeKeys(Step step, Command.SetNvmeKeys command) {
+        ControlState state = step.state();
+        HostRecord host = state.hosts().get(command.host());
+        if (host == null) {
+            return unknownHost(step, command.host());
+        }
+        if (!host.nvme().equals(command.expected())) {
+            return step.rejected(
+                    Reason.STALE,
+                    "the NVMe keys of host " + host.name() + " were changed meanwhile; try again");
+        }
+        return step.applied(state.withHost(host.with(command.keys())));
     }
 
     static Result setNqn(Step step, Command.SetNqn command) {

@@ -5,6 +5,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.NodeRecord;
@@ -13,6 +14,7 @@ import io.ashlar.metadata.state.PgConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /** Commands about the cluster's identity and its nodes. */
@@ -114,7 +116,30 @@ final class NodeRules {
         // What an administrator set stands until an administrator changes it.
         return step.applied(
                 state.withNode(
-                        known == null ? node : node.with(known.adminState(), known.settings())));
+                        known == null
+                                ? node
+                                : node.with(known.adminState(), known.settings())
+                                        .withControllerRange(known.controllerRange())));
+    }
+
+    static Result claimControllerRange(Step step, Command.ClaimControllerRange command) {
+        ControlState state = step.state();
+        NodeRecord node = state.nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        if (ControllerRanges.of(state, node.id()).isPresent()) {
+            return step.applied(state);
+        }
+        OptionalInt range = ControllerRanges.free(state);
+        if (range.isEmpty()) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    "other nodes have all "
+                            + ControllerRanges.COUNT
+                            + " ranges of NVMe controller ids; remove one");
+        }
+        return step.applied(state.withNode(node.withControllerRange(range.getAsInt())));
     }
 
     static Result comeBack(Step step, Command.ReturnNode command) {

@@ -22,6 +22,8 @@ import java.util.UUID;
  * @param deviceBytes its data disks, in its own order, with the capacity of each in bytes
  * @param adminState what an administrator wants of it
  * @param settings what an administrator has set over what the node says
+ * @param controllerRange the range of NVMe controller ids that it has claimed; 0 if none. See
+ *     {@link ControllerRanges}
  */
 public record NodeRecord(
         NodeId id,
@@ -31,11 +33,34 @@ public record NodeRecord(
         Addresses addresses,
         SequencedMap<DeviceId, Long> deviceBytes,
         AdminState adminState,
-        Settings settings) {
+        Settings settings,
+        int controllerRange) {
     private static final long GIB = 1L << 30;
 
     public NodeRecord {
         deviceBytes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(deviceBytes));
+    }
+
+    /** Of a node that has claimed no range of controller ids. */
+    public NodeRecord(
+            NodeId id,
+            long incarnation,
+            UUID bootId,
+            String configuredDomain,
+            Addresses addresses,
+            SequencedMap<DeviceId, Long> deviceBytes,
+            AdminState adminState,
+            Settings settings) {
+        this(
+                id,
+                incarnation,
+                bootId,
+                configuredDomain,
+                addresses,
+                deviceBytes,
+                adminState,
+                settings,
+                0);
     }
 
     public ProcessId process() {
@@ -70,7 +95,15 @@ public record NodeRecord(
     /** The same process with other devices: one has failed, or was replaced. */
     public NodeRecord withDevices(SequencedMap<DeviceId, Long> others) {
         return new NodeRecord(
-                id, incarnation, bootId, configuredDomain, addresses, others, adminState, settings);
+                id,
+                incarnation,
+                bootId,
+                configuredDomain,
+                addresses,
+                others,
+                adminState,
+                settings,
+                controllerRange);
     }
 
     /** The same process with one NVMe portal; none if the address is empty. */
@@ -95,7 +128,8 @@ public record NodeRecord(
                         nvme),
                 deviceBytes,
                 adminState,
-                settings);
+                settings,
+                controllerRange);
     }
 
     /** Whether hosts reach it by NVMe. */
@@ -110,7 +144,28 @@ public record NodeRecord(
 
     public NodeRecord with(AdminState state, Settings other) {
         return new NodeRecord(
-                id, incarnation, bootId, configuredDomain, addresses, deviceBytes, state, other);
+                id,
+                incarnation,
+                bootId,
+                configuredDomain,
+                addresses,
+                deviceBytes,
+                state,
+                other,
+                controllerRange);
+    }
+
+    public NodeRecord withControllerRange(int range) {
+        return new NodeRecord(
+                id,
+                incarnation,
+                bootId,
+                configuredDomain,
+                addresses,
+                deviceBytes,
+                adminState,
+                settings,
+                range);
     }
 
     public NodeRecord withAdminState(AdminState state) {

@@ -146,6 +146,8 @@ final class CommandCodec {
     private static final int CONCLUDE_WITH_TOKEN = 109;
     private static final int REGISTER_NODE_WITH_PORTALS = 110;
     private static final int RETURN_NODE_WITH_PORTALS = 111;
+    private static final int SET_NVME_KEYS = 112;
+    private static final int CLAIM_CONTROLLER_RANGE = 113;
 
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
@@ -408,6 +410,13 @@ final class CommandCodec {
                 Fields.writeText(out.writeByte(SET_CHAP), host);
                 Fields.writeChap(out, chap);
             }
+            case Command.SetNvmeKeys(var host, var expected, var keys) -> {
+                Fields.writeText(out.writeByte(SET_NVME_KEYS), host);
+                SealedCodec.writeNvmeKeys(out, expected);
+                SealedCodec.writeNvmeKeys(out, keys);
+            }
+            case Command.ClaimControllerRange(var node) ->
+                    Fields.writeNode(out.writeByte(CLAIM_CONTROLLER_RANGE), node);
             case Command.SetNqn(var host, var nqn, boolean isIts) -> {
                 Fields.writeText(out.writeByte(SET_NQN), host);
                 Fields.writeText(out, nqn);
@@ -749,6 +758,12 @@ final class CommandCodec {
                                     ? Optional.of(SealedCodec.readChap(in))
                                     : Optional.empty(),
                             SealedCodec.readChap(in));
+            case SET_NVME_KEYS ->
+                    new Command.SetNvmeKeys(
+                            Fields.readText(in),
+                            SealedCodec.readNvmeKeys(in),
+                            SealedCodec.readNvmeKeys(in));
+            case CLAIM_CONTROLLER_RANGE -> new Command.ClaimControllerRange(Fields.readNode(in));
             case SET_NQN ->
                     new Command.SetNqn(
                             Fields.readText(in), Fields.readText(in), Wire.readBoolean(in));

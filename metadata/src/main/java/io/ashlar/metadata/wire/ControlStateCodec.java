@@ -59,6 +59,9 @@ final class ControlStateCodec {
     /** The first version in which a node can have several portals. */
     private static final int VERSION_WITH_PORTALS = 21;
 
+    /** The first version with NVMe keys of hosts and claimed ranges of controller ids. */
+    private static final int VERSION_WITH_NVME_KEYS = 22;
+
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
     private static final int CREATED = 0;
@@ -106,6 +109,8 @@ final class ControlStateCodec {
         NvmeCodec.writeNodes(out, state.nodes().values());
         NvmeCodec.writeNqns(out, state.nqns());
         PortalCodec.writeNodes(out, state.nodes().values());
+        SealedCodec.writeNvmeHosts(out, state.hosts().values());
+        NvmeCodec.writeRanges(out, state.nodes().values());
         AccessCodec.write(out, state.access());
     }
 
@@ -187,6 +192,10 @@ final class ControlStateCodec {
         }
         if (version >= VERSION_WITH_PORTALS) {
             PortalCodec.readNodes(in, nodes);
+        }
+        if (version >= VERSION_WITH_NVME_KEYS) {
+            SealedCodec.readNvmeHosts(in, hosts);
+            NvmeCodec.readRanges(in, nodes);
         }
         return new ControlState(
                 index,

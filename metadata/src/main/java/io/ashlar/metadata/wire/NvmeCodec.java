@@ -3,6 +3,7 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
 import io.netty.buffer.ByteBuf;
@@ -21,11 +22,13 @@ import java.util.TreeMap;
  * node     as in Fields; its address for NVMe, text
  * nodes    with an address for NVMe, 4; then for each: id, 2; the address, text
  * NQNs     of hosts, 4; then for each: it, text; the host, text
+ * ranges   of controller ids that are claimed, 4; then for each: the node, 2; the range, 1
  * </pre>
  */
 final class NvmeCodec {
     private static final int NODE_BYTES_MIN = 4;
     private static final int TEXT_BYTES_MIN = 2;
+    private static final int RANGE_BYTES = 3;
 
     private NvmeCodec() {}
 
@@ -80,5 +83,30 @@ final class NvmeCodec {
             }
         }
         return Collections.unmodifiableSortedMap(nqns);
+    }
+
+    static void writeRanges(ByteBuf out, Collection<NodeRecord> nodes) {
+        List<NodeRecord> some = nodes.stream().filter(n -> n.controllerRange() != 0).toList();
+        out.writeInt(some.size());
+        for (NodeRecord node : some) {
+            Fields.writeNode(out, node.id());
+            out.writeByte(node.controllerRange());
+        }
+    }
+
+    /** Gives the nodes the ranges that they have claimed. */
+    static void readRanges(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
+        for (int i = Wire.readCount(in, ControllerRanges.COUNT, RANGE_BYTES); i > 0; i--) {
+            NodeId id = Fields.readNode(in);
+            int range = Wire.readByte(in);
+            NodeRecord node = nodes.get(id);
+            if (node == null
+                    || node.controllerRange() != 0
+                    || range < 1
+                    || range > ControllerRanges.COUNT) {
+                throw new WireFormatException("controller range " + range + " of " + id);
+            }
+            nodes.put(id, node.withControllerRange(range));
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -24,6 +25,8 @@ import java.util.Optional;
  * chap     of the host, sealed; whether there is one of the target, 1; that, sealed
  * hosts    with sealed secrets, 4; then for each: name; chap
  * volumes  that are encrypted, 4; then for each: id, 8; key, sealed
+ * NVMe     for the keys of host, controller and TLS: whether there is one, 1; that, sealed
+ * hosts    with NVMe keys, 4; then for each: name; NVMe
  * </pre>
  */
 final class SealedCodec {
@@ -47,14 +50,53 @@ final class SealedCodec {
 
     static void writeChap(ByteBuf out, SealedChap chap) {
         write(out, chap.initiator());
-        out.writeBoolean(chap.target().isPresent());
-        chap.target().ifPresent(sealed -> write(out, sealed));
+        writeOptional(out, chap.target());
     }
 
     static SealedChap readChap(ByteBuf in) {
         Sealed initiator = read(in);
-        return new SealedChap(
-                initiator, Wire.readBoolean(in) ? Optional.of(read(in)) : Optional.empty());
+        return new SealedChap(initiator, readOptional(in));
+    }
+
+    private static void writeOptional(ByteBuf out, Optional<Sealed> sealed) {
+        out.writeBoolean(sealed.isPresent());
+        sealed.ifPresent(present -> write(out, present));
+    }
+
+    private static Optional<Sealed> readOptional(ByteBuf in) {
+        return Wire.readBoolean(in) ? Optional.of(read(in)) : Optional.empty();
+    }
+
+    static void writeNvmeKeys(ByteBuf out, SealedNvmeKeys keys) {
+        writeOptional(out, keys.host());
+        writeOptional(out, keys.controller());
+        writeOptional(out, keys.tls());
+    }
+
+    static SealedNvmeKeys readNvmeKeys(ByteBuf in) {
+        return new SealedNvmeKeys(readOptional(in), readOptional(in), readOptional(in));
+    }
+
+    static void writeNvmeHosts(ByteBuf out, Collection<HostRecord> hosts) {
+        List<HostRecord> some = hosts.stream().filter(h -> !h.nvme().isEmpty()).toList();
+        out.writeInt(some.size());
+        for (HostRecord host : some) {
+            Fields.writeText(out, host.name());
+            writeNvmeKeys(out, host.nvme());
+        }
+    }
+
+    /** Gives the hosts their NVMe keys. */
+    static void readNvmeHosts(ByteBuf in, Map<String, HostRecord> hosts) {
+        for (int i = Wire.readCount(in, Limits.HOSTS_MAX, HOST_BYTES_MIN); i > 0; i--) {
+            String name = Fields.readText(in);
+            SealedNvmeKeys keys = readNvmeKeys(in);
+            HostRecord host = hosts.get(name);
+            if (host == null || !host.nvme().isEmpty() || keys.isEmpty()) {
+                throw new WireFormatException("NVMe keys of host " + name + ", which has none");
+            }
+            hosts.put(name, host.with(keys));
+        }
     }
 
     static void writeHosts(ByteBuf out, Collection<HostRecord> hosts) {
@@ -75,7 +117,7 @@ final class SealedCodec {
             if (host == null || host.hasSecrets()) {
                 throw new WireFormatException("secrets of host " + name + ", which has none");
             }
-            hosts.put(name, new HostRecord(name, Optional.empty(), Optional.of(chap)));
+            hosts.put(name, host.with(chap));
         }
     }
 

@@ -35,9 +35,10 @@ public final class SnapshotCodec {
 
     /**
      * Since 19 nodes have an address for NVMe, and hosts names; since 20 there are tokens and node
-     * keys; since 21 a node can have several portals.
+     * keys; since 21 a node can have several portals; since 22 hosts have NVMe keys, and nodes
+     * claim ranges of controller ids.
      */
-    private static final int VERSION = 21;
+    private static final int VERSION = 22;
 
     private static final Frame FRAME =
             new Frame(

@@ -12,6 +12,7 @@ import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
@@ -65,7 +66,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 86;
+    public static final int KINDS = 88;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -302,6 +303,12 @@ public final class Samples {
                             node(), random.nextInt(2) == 0 ? "" : fingerprint(), fingerprint());
             case 84 -> new Command.Administer(requestWithToken(), command(81));
             case 85 -> new Command.ConcludeRequest(requestWithToken(), 204, "");
+            case 86 ->
+                    new Command.SetNvmeKeys(
+                            "iqn." + name(),
+                            random.nextInt(2) == 0 ? SealedNvmeKeys.NONE : nvmeKeys(),
+                            nvmeKeys());
+            case 87 -> new Command.ClaimControllerRange(node());
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0
@@ -357,6 +364,11 @@ public final class Samples {
     private SealedChap sealedChap() {
         return new SealedChap(
                 sealed(), random.nextInt(2) == 0 ? Optional.empty() : Optional.of(sealed()));
+    }
+
+    private SealedNvmeKeys nvmeKeys() {
+        return new SealedNvmeKeys(
+                Optional.of(sealed()), sealedChap().target(), sealedChap().target());
     }
 
     private Sealed sealed() {

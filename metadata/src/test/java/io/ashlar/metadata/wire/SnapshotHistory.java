@@ -12,6 +12,7 @@ import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.command.AdminRequest;
@@ -78,7 +79,8 @@ final class SnapshotHistory {
             List.of(
                     SnapshotHistory::withNvme,
                     SnapshotHistory::withAccess,
-                    SnapshotHistory::withPortals);
+                    SnapshotHistory::withPortals,
+                    SnapshotHistory::withNvmeKeys);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -415,5 +417,17 @@ final class SnapshotHistory {
                 new Command.RegisterNode(node.withNvme("192.0.2.1:4420")),
                 new Command.SetNqn("one-way", "nqn.2014-08.org.example:one", true),
                 new Command.SetNqn("one-way", "nqn.2014-08.org.example:two", true));
+    }
+
+    /** A host with all three keys, and a node that has claimed controller ids. */
+    private static Snapshot withNvmeKeys(Snapshot snapshot) {
+        Optional<Sealed> key = Optional.of(new Sealed(new KeyId(5), Payload.of(new byte[] {4, 5})));
+        NodeRecord node = Fixture.node(64, 1, "rack", 0).withNvme("192.0.2.64:4420");
+        return after(
+                snapshot,
+                new Command.SetNvmeKeys(
+                        "one-way", SealedNvmeKeys.NONE, new SealedNvmeKeys(key, key, key)),
+                new Command.RegisterNode(node),
+                new Command.ClaimControllerRange(node.id()));
     }
 }

@@ -69,7 +69,8 @@ public final class AdminApi {
         NodeHandlers nodes = new NodeHandlers(control, cluster, local, stamps);
         KeyHandlers keys = new KeyHandlers(control, cluster, local);
         VolumeHandlers volumes = new VolumeHandlers(control, cluster, fences, keys, random);
-        HostHandlers hosts = new HostHandlers(control, keys);
+        HostHandlers hosts = new HostHandlers(control);
+        HostSecretHandlers secrets = new HostSecretHandlers(control, keys, hosts);
         DigestHandler digest = new DigestHandler(control, local);
 
         get("/v1/openapi.json", (r, p) -> ApiResponse.ok(Contract.document()));
@@ -219,11 +220,40 @@ public final class AdminApi {
                 "/v1/hosts/{host}/chap",
                 (r, p) ->
                         ApiResponse.ok(
-                                hosts.setChap(of(p, "host"), r.body(HostSchemas.HostChap.class))));
+                                secrets.setChap(
+                                        of(p, "host"),
+                                        r.body(HostSchemas.HostChap.class),
+                                        r.flag("force"))));
         add(
                 "DELETE",
                 "/v1/hosts/{host}/chap",
-                (r, p) -> ApiResponse.ok(hosts.removeChap(of(p, "host"))));
+                (r, p) -> ApiResponse.ok(secrets.removeChap(of(p, "host"), r.flag("force"))));
+        add(
+                "PUT",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) ->
+                        ApiResponse.ok(
+                                secrets.setDhchap(
+                                        of(p, "host"),
+                                        r.body(HostSchemas.HostDhchap.class),
+                                        r.flag("force"))));
+        add(
+                "DELETE",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) -> ApiResponse.ok(secrets.removeDhchap(of(p, "host"), r.flag("force"))));
+        add(
+                "PUT",
+                "/v1/hosts/{host}/tls",
+                (r, p) ->
+                        ApiResponse.ok(
+                                secrets.setTls(
+                                        of(p, "host"),
+                                        r.body(HostSchemas.HostTls.class),
+                                        r.flag("force"))));
+        add(
+                "DELETE",
+                "/v1/hosts/{host}/tls",
+                (r, p) -> ApiResponse.ok(secrets.removeTls(of(p, "host"), r.flag("force"))));
         add(
                 "PUT",
                 "/v1/hosts/{host}/nqns/{nqn}",

@@ -7,6 +7,7 @@ import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.planning.Obstacle;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Durability;
@@ -363,7 +364,16 @@ final class ClusterViews {
         return host.isMutual() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
     }
 
+    private static HostSchemas.Chap dhchap(SealedNvmeKeys keys) {
+        if (keys.host().isEmpty()) {
+            return HostSchemas.Chap.NONE;
+        }
+        return keys.controller().isPresent() ? HostSchemas.Chap.MUTUAL : HostSchemas.Chap.ONE_WAY;
+    }
+
     HostSchemas.Host host(String name) {
+        HostRecord host = state.hosts().get(name);
+        SealedNvmeKeys keys = host == null ? SealedNvmeKeys.NONE : host.nvme();
         return new HostSchemas.Host(
                 name,
                 chap(name),
@@ -371,6 +381,8 @@ final class ClusterViews {
                 state.nqns().entrySet().stream()
                         .filter(nqn -> nqn.getValue().equals(name))
                         .map(Map.Entry::getKey)
-                        .toList());
+                        .toList(),
+                dhchap(keys),
+                keys.tls().isPresent());
     }
 }

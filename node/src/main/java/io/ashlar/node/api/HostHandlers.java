@@ -1,19 +1,12 @@
 package io.ashlar.node.api;
 
 import io.ashlar.api.HostSchemas;
-import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.InitiatorName;
-import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.crypt.ClusterKeys;
-import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.Mapping;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Requests about hosts and what is mapped to them. */
@@ -30,11 +23,9 @@ final class HostHandlers {
             Pattern.compile("(?!(?:[in]qn|eui|naa)\\.)[!-+\\--~]+");
 
     private final ControlAccess control;
-    private final KeyHandlers keys;
 
-    HostHandlers(ControlAccess control, KeyHandlers keys) {
+    HostHandlers(ControlAccess control) {
         this.control = control;
-        this.keys = keys;
     }
 
     List<HostSchemas.Host> list() {
@@ -65,46 +56,6 @@ final class HostHandlers {
                             + " /etc/nvme/hostnqn");
         }
         control.submit(new Command.CreateHost(name));
-        return show(name);
-    }
-
-    HostSchemas.Host setChap(String host, HostSchemas.HostChap request) {
-        String name = InitiatorName.normalized(host);
-        if (request.secret() == null) {
-            throw ApiException.invalid(
-                    "'secret' is missing",
-                    "give the host's secret, or DELETE to turn off authentication");
-        }
-        ChapSecrets secrets =
-                new ChapSecrets(
-                        Secret.of(request.secret()),
-                        Optional.ofNullable(request.mutualSecret()).map(Secret::of));
-        Optional<String> problem = secrets.problem();
-        if (problem.isPresent()) {
-            throw ApiException.of(new Outcome.Rejected(0, Outcome.Reason.INVALID, problem.get()));
-        }
-        ClusterKeys shared = keys.shared();
-        refuseReversed(name, secrets, shared);
-        control.submit(new Command.SealChap(name, SealedChap.of(shared, name, secrets)));
-        return show(name);
-    }
-
-    /** Which host it is about is not told: that would help to guess secrets. */
-    private void refuseReversed(String name, ChapSecrets secrets, ClusterKeys shared) {
-        for (HostRecord other : control.newest().hosts().values()) {
-            if (!other.name().equals(name)
-                    && other.chap(shared).filter(secrets::isReversedIn).isPresent()) {
-                throw ApiException.invalid(
-                        "one of the secrets authenticates the opposite direction for another"
-                                + " host: no secret may be used both by a host and by the target",
-                        "choose another secret");
-            }
-        }
-    }
-
-    HostSchemas.Host removeChap(String host) {
-        String name = InitiatorName.normalized(host);
-        control.submit(new Command.SetChap(name, Optional.empty()));
         return show(name);
     }
 

@@ -3,12 +3,14 @@ package io.ashlar.node.api;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.crypt.StreamKey;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.metadata.command.Command;
@@ -48,7 +50,9 @@ final class KeyHandlers {
         ControlState state = control.current();
         Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
         Set<String> ids = new LinkedHashSet<>();
-        state.hosts().values().forEach(host -> keyOf(host).ifPresent(id -> ids.add(id.toString())));
+        state.hosts()
+                .values()
+                .forEach(host -> host.clusterKeys().forEach(id -> ids.add(id.toString())));
         state.volumes()
                 .values()
                 .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
@@ -75,7 +79,7 @@ final class KeyHandlers {
                                 .count(),
                 (int)
                         state.hosts().values().stream()
-                                .flatMap(host -> keyOf(host).stream())
+                                .flatMap(host -> host.clusterKeys().stream())
                                 .filter(key -> key.toString().equals(id))
                                 .count());
     }
@@ -237,17 +241,38 @@ final class KeyHandlers {
     private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {
         int changed = 0;
         for (HostRecord host : state.hosts().values()) {
-            if (!host.hasSecrets() || keyOf(host).filter(newest::equals).isPresent()) {
-                continue;
-            }
-            var secrets = host.chap(keys).orElseThrow();
-            if (secrets.equals(io.ashlar.common.ChapSecrets.UNREADABLE)) {
-                throw unreadable("the secrets of host " + host.name(), keyOf(host));
-            }
-            SealedChap chap = SealedChap.of(keys, host.name(), secrets);
-            changed += submit(new Command.ResealChap(host.name(), host.sealed(), chap)) ? 1 : 0;
+            boolean hasChapChanged = rotateChap(host, keys, newest);
+            boolean hasNvmeChanged = rotateNvmeKeys(host, keys, newest);
+            changed += hasChapChanged || hasNvmeChanged ? 1 : 0;
         }
         return changed;
+    }
+
+    private boolean rotateChap(HostRecord host, ClusterKeys keys, KeyId newest) {
+        if (!host.hasSecrets() || keyOf(host).filter(newest::equals).isPresent()) {
+            return false;
+        }
+        var secrets = host.chap(keys).orElseThrow();
+        if (secrets.equals(io.ashlar.common.ChapSecrets.UNREADABLE)) {
+            throw unreadable("the secrets of host " + host.name(), keyOf(host));
+        }
+        SealedChap chap = SealedChap.of(keys, host.name(), secrets);
+        return submit(new Command.ResealChap(host.name(), host.sealed(), chap));
+    }
+
+    private boolean rotateNvmeKeys(HostRecord host, ClusterKeys keys, KeyId newest) {
+        List<KeyId> used = host.nvme().all().stream().map(Sealed::key).toList();
+        if (used.stream().allMatch(newest::equals)) {
+            return false;
+        }
+        NvmeKeys clear = host.nvme().open(keys, host.name());
+        if (clear.equals(NvmeKeys.UNREADABLE)) {
+            throw unreadable(
+                    "the NVMe keys of host " + host.name(),
+                    used.stream().filter(id -> !keys.ids().contains(id)).findFirst());
+        }
+        SealedNvmeKeys sealed = SealedNvmeKeys.of(keys, host.name(), clear);
+        return submit(new Command.SetNvmeKeys(host.name(), host.nvme(), sealed));
     }
 
     private static ApiException unreadable(String what, Optional<KeyId> key) {

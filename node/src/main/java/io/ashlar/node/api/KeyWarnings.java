@@ -2,7 +2,7 @@ package io.ashlar.node.api;
 
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,18 +17,18 @@ final class KeyWarnings {
 
     private KeyWarnings() {}
 
-    private static int[] count(SortedMap<String, int[]> sealed, Sealed by) {
-        return sealed.computeIfAbsent(by.key().toString(), _ -> new int[2]);
+    private static int[] count(SortedMap<String, int[]> sealed, KeyId by) {
+        return sealed.computeIfAbsent(by.toString(), _ -> new int[2]);
     }
 
     static List<String> of(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
         SortedMap<String, int[]> sealed = new TreeMap<>();
         for (var volume : state.volumes().values()) {
-            volume.key().ifPresent(key -> count(sealed, key)[VOLUMES]++);
+            volume.key().ifPresent(key -> count(sealed, key.key())[VOLUMES]++);
         }
         int clear = 0;
         for (var host : state.hosts().values()) {
-            host.sealed().ifPresent(chap -> count(sealed, chap.initiator())[HOSTS]++);
+            host.clusterKeys().forEach(key -> count(sealed, key)[HOSTS]++);
             clear += host.clear().isPresent() ? 1 : 0;
         }
         List<String> warnings = new ArrayList<>();

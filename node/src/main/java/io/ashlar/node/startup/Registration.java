@@ -6,6 +6,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.OperatorException;
 import java.util.SequencedMap;
@@ -95,6 +96,21 @@ final class Registration {
             catchUp();
         } else if (!isShown) {
             submit();
+        }
+        if (isShown && record.hasNvme() && ControllerRanges.of(state, record.id()).isEmpty()) {
+            claimControllerRange(state);
+        }
+    }
+
+    private void claimControllerRange(ControlState state) {
+        if (ControllerRanges.free(state).isEmpty()) {
+            complain(
+                    "this node does not serve NVMe: other nodes have all "
+                            + ControllerRanges.COUNT
+                            + " ranges of controller ids; it takes the range of the next node that is removed");
+        } else if (!submitted) {
+            submitted = true;
+            metadata.submit(new Command.ClaimControllerRange(record.id()), shard, _ -> again());
         }
     }
 

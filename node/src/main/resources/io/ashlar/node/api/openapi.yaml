@@ -1130,7 +1130,7 @@ paths:
   /v1/hosts/{host}/chap:
     parameters: [{$ref: '#/components/parameters/Host'}]
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: setChap
       tags: [hosts]
       summary: Require a host to authenticate with CHAP at each login.
@@ -1145,12 +1145,64 @@ paths:
         '200': {description: 'The host, without its secrets', content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: removeChap
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
       x-ashlar-role: operator
       x-ashlar-verbs: [host chap]
+      responses:
+        '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/hosts/{host}/dhchap:
+    parameters: [{$ref: '#/components/parameters/Host'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
+      operationId: setDhchap
+      tags: [hosts]
+      summary: Require a host to authenticate each NVMe queue with DH-HMAC-CHAP.
+      description: >-
+        The keys are in the DHHC-1 format, and the two must differ.
+        Keys are never returned or logged. Established connections are not affected.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [host dhchap]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostDhchap'}}}}
+      responses:
+        '200': {description: 'The host, without its keys', content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
+      operationId: removeDhchap
+      tags: [hosts]
+      summary: Remove a host's DH-HMAC-CHAP keys.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [host dhchap]
+      responses:
+        '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/hosts/{host}/tls:
+    parameters: [{$ref: '#/components/parameters/Host'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
+      operationId: setTls
+      tags: [hosts]
+      summary: Require a host to connect over NVMe with TLS 1.3 and a pre-shared key.
+      description: >-
+        The key is in the NVMeTLSkey-1 interchange format.
+        Keys are never returned or logged. Established connections are not affected.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [host tls]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostTls'}}}}
+      responses:
+        '200': {description: 'The host, without its keys', content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
+      operationId: removeTls
+      tags: [hosts]
+      summary: Remove a host's TLS key.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [host tls]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1470,6 +1522,13 @@ components:
     Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume; for extents and data, also its id', schema: {type: string}}
     TrashedVolume: {name: volume, in: path, required: true, description: Id or name of a volume in the trash, schema: {type: string}}
     Host: {name: host, in: path, required: true, description: Initiator name of a host, schema: {type: string}}
+    ForceLockout:
+      name: force
+      in: query
+      description: >-
+        Make the change even if it leaves the host with secrets for only one of iSCSI and NVMe, so
+        that it cannot use the other.
+      schema: {type: boolean}
     HostGroup: {name: group, in: path, required: true, description: Name of a host group, schema: {type: string}}
   responses:
     Failure:
@@ -2284,6 +2343,8 @@ components:
         chap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null]}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
         nqns: {type: [array, 'null'], items: {type: string}, description: 'Additional names, with which it connects over NVMe'}
+        dhchap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null], description: How it authenticates over NVMe}
+        tls: {type: [boolean, 'null'], description: Whether it must connect over NVMe with TLS}
     CreateHost:
       type: object
       additionalProperties: false
@@ -2295,6 +2356,17 @@ components:
       properties:
         secret: {type: [string, 'null'], description: The host's secret}
         mutualSecret: {type: [string, 'null'], description: "The target's secret, for mutual CHAP"}
+    HostDhchap:
+      type: object
+      additionalProperties: false
+      properties:
+        secret: {type: [string, 'null'], description: The host's key}
+        controllerSecret: {type: [string, 'null'], description: "The controller's key, for mutual authentication"}
+    HostTls:
+      type: object
+      additionalProperties: false
+      properties:
+        secret: {type: [string, 'null'], description: The pre-shared key}
     Mapping:
       type: object
       required: [host, volume, lun]

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.Fixtures;
@@ -102,6 +103,18 @@ class RegistrationTest {
         start(Fixtures.CLUSTER);
         assertThat(fatal).hasSize(1);
         assertThat(metadata.state().nodes()).isEmpty();
+    }
+
+    /** Protects the NVMe paths of a node whose id is 63 above another's. */
+    @Test
+    void claimsControllerIdsIfItsIdGivesItNone() {
+        NodeRecord node = Fixtures.node(64, 164).withNvme("192.0.2.64:4420");
+        new Registration(metadata, Fixtures.CLUSTER, node, shard, fatal::add).start();
+        for (int i = 0; i < 3; i++) {
+            shard.run();
+            shard.fireTimers();
+        }
+        assertThat(ControllerRanges.of(metadata.state(), node.id())).hasValue(63);
     }
 
     /** Protects an orderly stop: nothing is submitted after it. */

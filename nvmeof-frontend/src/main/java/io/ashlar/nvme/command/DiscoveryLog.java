@@ -9,8 +9,9 @@ import java.util.List;
  *
  * @param generation another one whenever the rest changes
  * @param subsystem NQN of all entries
+ * @param needsTls whether the host that asks must connect with TLS
  */
-public record DiscoveryLog(long generation, String subsystem, List<Port> ports) {
+public record DiscoveryLog(long generation, String subsystem, List<Port> ports, boolean needsTls) {
     /** Length of the header, and of each entry. */
     private static final int ENTRY_BYTES = 1024;
 
@@ -24,6 +25,13 @@ public record DiscoveryLog(long generation, String subsystem, List<Port> ports) 
      * said: nvme-cli 2.3 would ask for one then.
      */
     private static final int REQUIREMENTS = 1 << 2;
+
+    private static final int SECURE_CHANNEL_REQUIRED = 1;
+
+    /** SECTYPE, the first byte of TSAS. */
+    private static final int SECURITY_TYPE = 768;
+
+    private static final int TLS_1_3 = 2;
 
     private static final int ADMIN_QUEUE_ENTRIES = 32;
 
@@ -47,6 +55,10 @@ public record DiscoveryLog(long generation, String subsystem, List<Port> ports) 
             data.u16(at + 6, ConnectRequest.ANY_CONTROLLER).u16(at + 8, ADMIN_QUEUE_ENTRIES);
             data.padded(at + 32, 32, Integer.toString(port.port));
             data.text(at + 256, subsystem).padded(at + 512, 256, port.address);
+            if (needsTls) {
+                data.u8(at + 3, REQUIREMENTS | SECURE_CHANNEL_REQUIRED)
+                        .u8(at + SECURITY_TYPE, TLS_1_3);
+            }
             at += ENTRY_BYTES;
         }
         return data.done();

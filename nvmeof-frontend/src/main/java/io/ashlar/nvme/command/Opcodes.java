@@ -33,6 +33,8 @@ public final class Opcodes {
     public static final int PROPERTY_SET = 0x00;
     public static final int CONNECT = 0x01;
     public static final int PROPERTY_GET = 0x04;
+    public static final int AUTHENTICATION_SEND = 0x05;
+    public static final int AUTHENTICATION_RECEIVE = 0x06;
     public static final int DISCONNECT = 0x08;
 
     private Opcodes() {}

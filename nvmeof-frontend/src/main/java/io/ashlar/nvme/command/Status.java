@@ -42,6 +42,7 @@ public final class Status {
     public static final int CONNECT_INVALID_PARAMETERS = 0x182 | DO_NOT_RETRY;
     public static final int CONNECT_INVALID_HOST = 0x184 | DO_NOT_RETRY;
     public static final int INVALID_QUEUE_TYPE = 0x185 | DO_NOT_RETRY;
+    public static final int AUTHENTICATION_REQUIRED = 0x191 | DO_NOT_RETRY;
 
     // of the NVM command set
     public static final int COMMAND_SIZE_LIMIT_EXCEEDED = 0x183 | DO_NOT_RETRY;

@@ -2,9 +2,11 @@ package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.DataArea;
+import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.common.reservation.Nexus;
+import io.ashlar.nvme.auth.TlsPsk;
 import io.ashlar.nvme.command.CompletionEntry;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Opcodes;
@@ -25,6 +27,7 @@ import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
 import io.netty.buffer.ByteBuf;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,12 +43,18 @@ import org.slf4j.LoggerFactory;
  *      ▼                 └───┼────────┘                           ▼
  *   CLOSED ◄── lost, fatal error, timed out, dropped ── from any state
  * </pre>
+ *
+ * A host with a DH-HMAC-CHAP key then has to {@linkplain Authentication authenticate} the queue.
+ * Until it has done so on the admin queue, the volumes know nothing of its controller.
  */
 public final class ConnectionMachine implements PduDecoder.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMachine.class);
 
     /** Where the answer to Connect says that a wrong parameter is in its data. */
     private static final int IN_DATA = 1 << 16;
+
+    /** ATR: where the answer to Connect says that the host has to authenticate. */
+    private static final int AUTHENTICATION_REQUIRED = 1 << 17;
 
     /** How often an I/O queue is looked at on which nothing comes, in seconds. */
     private static final int LOOK_SECONDS = 2;
@@ -68,6 +77,12 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private boolean hasDataDigest;
     private @Nullable Queue queue;
     private @Nullable Command begun;
+    private @Nullable Authentication authentication;
+    private @Nullable TlsPsk psk;
+
+    /** For commands that begin in the bytes being decoded, if those are plaintext of TLS. */
+    private long plaintextStamp;
+
     private long stamp;
     private int ticks;
 
@@ -93,9 +108,13 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         target.limits().transferBytesMax());
     }
 
-    /** Whether it is a queue, or over. */
+    /** Whether it is a queue whose host has authenticated if it must, or over. */
     public boolean isPastConnect() {
-        return state == State.CONNECTED || state == State.CLOSED;
+        return isAdmitted() || state == State.CLOSED;
+    }
+
+    private boolean isAdmitted() {
+        return state == State.CONNECTED && authentication != null && !authentication.isRequired();
     }
 
     /**
@@ -104,12 +123,38 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
      * @param queueEmpty whether the read emptied the socket's receive queue
      */
     public void onRead(ByteBuf in, boolean queueEmpty) {
+        // told before the commands are stamped that these bytes hold
+        onReceived(in.readableBytes(), queueEmpty);
+        decoder.decode(in);
+    }
+
+    /**
+     * So many bytes were read from the socket. With TLS, this and {@link #onPlaintext} take the
+     * place of {@link #onRead}.
+     */
+    public void onReceived(int bytes, boolean queueEmpty) {
         assert shard.isCurrent();
         Queue open = queue;
         if (open != null && state == State.CONNECTED) {
-            // told before the commands are stamped that these bytes hold
-            open.onRead(in.readableBytes(), queueEmpty);
+            open.onRead(bytes, queueEmpty);
         }
+    }
+
+    /** The stamp for a command whose first byte was in the last read. */
+    public long stampOfLastRead() {
+        Queue open = queue;
+        return open != null && state == State.CONNECTED ? open.stamp() : 0;
+    }
+
+    /**
+     * Takes what TLS has decrypted; borrows it.
+     *
+     * @param sessionKey what the host has authenticated with
+     * @param readStamp of the read in which the first of its records began
+     */
+    public void onPlaintext(ByteBuf in, TlsPsk sessionKey, long readStamp) {
+        psk = sessionKey;
+        plaintextStamp = readStamp;
         decoder.decode(in);
     }
 
@@ -135,14 +180,14 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         assert shard.isCurrent();
         ticks++;
         Queue open = queue;
-        if (state == State.CONNECTED && open != null) {
+        if (isAdmitted() && open != null) {
             if (open.isAdmin()) {
                 open.controller().onTick();
             } else if (ticks % LOOK_SECONDS == 0) {
                 effects.look();
             }
         } else if (state != State.CONNECTING && ticks > target.limits().connectSeconds()) {
-            drop("no queue after " + ticks + " s");
+            drop((open == null ? "no queue" : "not authenticated") + " after " + ticks + " s");
         }
     }
 
@@ -150,8 +195,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
 
     @Override
     public void onFirstByte() {
-        Queue open = queue;
-        stamp = open != null && state == State.CONNECTED ? open.stamp() : 0;
+        stamp = psk == null ? stampOfLastRead() : plaintextStamp;
     }
 
     @Override
@@ -186,7 +230,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     }
 
     private void begin(Queue open, SubmissionEntry entry, DataArea area) {
-        open.controller().onCommand();
+        if (isAdmitted()) {
+            open.controller().onCommand();
+        }
         if (open.isFull()) {
             terminate(FatalError.SEQUENCE_ERROR, 0, "more commands than the queue has entries");
             return;
@@ -231,6 +277,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             return;
         }
         command.onCapsule(dataIntact);
+        if (authentication != null && authentication.take(command)) {
+            return;
+        }
         if (open.isAdmin()) {
             AdminCommands.start(command);
         } else {
@@ -312,11 +361,49 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     Status.CONNECT_INVALID_PARAMETERS,
                     ConnectRequest.QUEUE_SIZE,
                     "queue of " + request.queueEntries() + " entries");
-        } else if (request.queueId() == 0) {
-            connectAdminQueue(entry, request);
+        } else if (!target.volumes().isReady()) {
+            refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "this node does not serve yet");
         } else {
-            connectIoQueue(entry, request);
+            connect(entry, request);
         }
+    }
+
+    /** Every queue is held to the keys that its host has now. Discovery needs none. */
+    private void connect(SubmissionEntry entry, ConnectRequest request) {
+        String host = request.host();
+        boolean isDiscovery = request.subsystem().equals(TargetContext.DISCOVERY);
+        NvmeKeys keys = isDiscovery ? NvmeKeys.NONE : target.volumes().nvmeKeys(host);
+        if (psk != null
+                && !(psk.host().equals(host) && psk.subsystem().equals(request.subsystem()))) {
+            refuseHost(
+                    entry,
+                    host,
+                    "is not named with this subsystem in the PSK identity of the TLS session");
+        } else if (keys.equals(NvmeKeys.UNREADABLE)) {
+            refuse(
+                    entry,
+                    Status.CONNECT_CONTROLLER_BUSY,
+                    0,
+                    "this node lacks the cluster key for the keys of host "
+                            + host
+                            + "; 'ashlar status' names it");
+        } else if (keys.tls().isPresent()
+                && (psk == null || !psk.configured().equals(keys.tls().get()))) {
+            refuseHost(entry, host, "must connect with TLS and the key of 'ashlar host tls'");
+        } else if (!isDiscovery && keys.isEmpty() && target.volumes().chap(host).isPresent()) {
+            refuseHost(
+                    entry,
+                    host,
+                    "has a CHAP secret and no NVMe key; set one with 'ashlar host dhchap'");
+        } else if (request.queueId() == 0) {
+            connectAdminQueue(entry, request, keys.host().isPresent());
+        } else {
+            connectIoQueue(entry, request, keys.host().isPresent());
+        }
+    }
+
+    private void refuseHost(SubmissionEntry entry, String host, String reason) {
+        refuse(entry, Status.CONNECT_INVALID_HOST, 0, "host " + host + " " + reason);
     }
 
     private void refuse(SubmissionEntry entry, int status, long result, String reason) {
@@ -333,7 +420,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         refuse(entry, Status.CONNECT_INVALID_PARAMETERS, IN_DATA | offset, reason);
     }
 
-    private void connectAdminQueue(SubmissionEntry entry, ConnectRequest request) {
+    private void connectAdminQueue(
+            SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {
+        OptionalInt range = target.volumes().controllerRange();
         boolean isDiscovery = request.subsystem().equals(TargetContext.DISCOVERY);
         if (!isDiscovery && (isForDiscovery || !request.subsystem().equals(target.subsystem()))) {
             refuseData(
@@ -345,43 +434,37 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     entry,
                     ConnectRequest.CONTROLLER_ID,
                     "controllers are made for their hosts, and not chosen");
-        } else if (!target.volumes().isReady()) {
-            refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "this node does not serve yet");
-        } else if (!isDiscovery && target.volumes().chap(request.host()).isPresent()) {
-            refuse(
-                    entry,
-                    Status.CONNECT_INVALID_HOST,
-                    0,
-                    "host "
-                            + request.host()
-                            + " has a secret, which cannot be asked for over NVMe; 'ashlar host"
-                            + " chap --none' takes it away");
+        } else if (range.isEmpty()) {
+            refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "this node has no controller ids");
         } else {
             moveTo(State.CONNECTING);
             Controller controller = new Controller(target, request, shard);
-            int id = target.controllers().enter(controller);
+            int id = target.controllers().enter(controller, range.getAsInt());
             if (id == 0) {
                 refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "too many controllers");
                 return;
             }
             controller.begin(id, null);
-            if (isDiscovery) {
-                establish(controller, entry, request, null);
+            Runnable establish =
+                    () -> establish(controller, entry, request, mustAuthenticate, null);
+            if (isDiscovery || mustAuthenticate) {
+                establish.run();
             } else {
-                associate(controller, entry, request);
+                associate(controller, establish);
             }
         }
     }
 
-    private void associate(Controller controller, SubmissionEntry entry, ConnectRequest request) {
+    /** Makes the controller known to the volumes; {@code then} runs unless it ends meanwhile. */
+    private void associate(Controller controller, Runnable then) {
         AssociationId id =
                 new AssociationId(
-                        request.host(),
-                        Nexus.controllerPort(request.hostId(), controller.id()),
+                        controller.host(),
+                        Nexus.controllerPort(controller.hostId(), controller.id()),
                         target.volumes().localNode());
         target.controllers()
                 .whenDecided(
-                        request.host(),
+                        controller.host(),
                         shard,
                         () ->
                                 target.volumes()
@@ -389,33 +472,25 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                                                 id,
                                                 controller::onEvent,
                                                 shard,
-                                                given ->
-                                                        onAssociated(
-                                                                controller,
-                                                                entry,
-                                                                request,
-                                                                given)));
+                                                given -> onAssociated(controller, given, then)));
     }
 
-    private void onAssociated(
-            Controller controller,
-            SubmissionEntry entry,
-            ConnectRequest request,
-            Association association) {
+    private void onAssociated(Controller controller, Association association, Runnable then) {
         if (controller.hasEnded()) {
             association.close(() -> {});
             drop("controller has ended");
             return;
         }
         controller.begin(controller.id(), association);
-        if (state == State.CONNECTING) {
-            establish(controller, entry, request, null);
-        } else {
+        if (state == State.CLOSED) {
             controller.end("connection is gone");
+        } else {
+            then.run();
         }
     }
 
-    private void connectIoQueue(SubmissionEntry entry, ConnectRequest request) {
+    private void connectIoQueue(
+            SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {
         Controller controller = target.controllers().find(request.controllerId());
         if (controller == null) {
             refuseData(
@@ -427,14 +502,18 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         moveTo(State.CONNECTING);
         Shard home = controller.shard();
         if (home.isCurrent()) {
-            addTo(controller, entry, request);
+            addTo(controller, entry, request, mustAuthenticate);
         } else {
             shard = home;
-            effects.moveTo(home, () -> addTo(controller, entry, request));
+            effects.moveTo(home, () -> addTo(controller, entry, request, mustAuthenticate));
         }
     }
 
-    private void addTo(Controller controller, SubmissionEntry entry, ConnectRequest request) {
+    private void addTo(
+            Controller controller,
+            SubmissionEntry entry,
+            ConnectRequest request,
+            boolean mustAuthenticate) {
         if (state != State.CONNECTING) {
             return; // gone meanwhile
         }
@@ -455,7 +534,12 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         } else {
             AsyncEvents events = controller.events();
             var proof = new ConnectionProof.OutOfBand(events::canPing, events::ping, effects::look);
-            establish(controller, entry, request, controller.association().openConnection(proof));
+            establish(
+                    controller,
+                    entry,
+                    request,
+                    mustAuthenticate,
+                    controller.association().openConnection(proof));
         }
     }
 
@@ -463,6 +547,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             Controller controller,
             SubmissionEntry entry,
             ConnectRequest request,
+            boolean mustAuthenticate,
             @Nullable HostConnection host) {
         moveTo(State.CONNECTED);
         ticks = 0;
@@ -482,8 +567,17 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         this::drop,
                         host);
         queue = made;
+        authentication =
+                new Authentication(
+                        target,
+                        request,
+                        mustAuthenticate,
+                        made.isAdmin() ? then -> associate(controller, then) : Runnable::run);
         controller.add(made);
-        made.complete(entry, Status.SUCCESS, controller.id());
+        made.complete(
+                entry,
+                Status.SUCCESS,
+                controller.id() | (mustAuthenticate ? AUTHENTICATION_REQUIRED : 0));
     }
 
     // ---- the end

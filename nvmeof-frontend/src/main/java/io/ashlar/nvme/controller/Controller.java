@@ -322,6 +322,7 @@ final class Controller {
                         .map(each ->
                                 new DiscoveryLog.Port(
                                         each.node().value(), each.address(), each.port()))
-                        .toList());
+                        .toList(),
+                target.volumes().nvmeKeys(host()).tls().isPresent());
     }
 }

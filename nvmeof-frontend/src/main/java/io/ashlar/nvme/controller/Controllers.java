@@ -1,6 +1,5 @@
 package io.ashlar.nvme.controller;
 
-import io.ashlar.common.NodeId;
 import io.ashlar.common.Shard;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,16 +8,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The controllers of this node, by CNTLID. Each node has numbers of its own, since all of them are
- * one subsystem; nodes whose ids are 63 apart share them. Safe for use by any thread.
+ * The controllers of this node, by CNTLID. Each node has a range of its own, since all of them are
+ * one subsystem. Safe for use by any thread.
  */
 public final class Controllers {
     /** Numbers of one node. */
     static final int PER_NODE = 1024;
 
-    private static final int NODES = 63;
-
-    private final int first;
     private final Map<Integer, Controller> byId = new HashMap<>();
 
     /** By host: controllers that have ended, while something of them may still take effect. */
@@ -27,16 +23,14 @@ public final class Controllers {
     private final Map<String, Integer> endingCount = new HashMap<>();
     private int next;
 
-    public Controllers(NodeId node) {
-        this.first = (node.value() - 1) % NODES * PER_NODE + 1;
-    }
-
     /**
      * Takes a controller in. A number is used again as late as can be.
      *
+     * @param range this node's, from 1
      * @return its CNTLID, or 0 if there are too many
      */
-    synchronized int enter(Controller controller) {
+    synchronized int enter(Controller controller, int range) {
+        int first = (range - 1) * PER_NODE + 1;
         for (int tries = 0; tries < PER_NODE - 1; tries++) {
             int id = first + next;
             next = (next + 1) % (PER_NODE - 1);

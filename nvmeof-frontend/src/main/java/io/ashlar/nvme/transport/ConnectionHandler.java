@@ -2,6 +2,7 @@ package io.ashlar.nvme.transport;
 
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.nvme.auth.TlsSession;
 import io.ashlar.nvme.controller.ConnectionMachine;
 import io.ashlar.nvme.controller.Effects;
 import io.ashlar.nvme.controller.TargetContext;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One connection's socket: hands what is read to its machine, and carries out the effects. PDUs
- * that are sent in one turn of the event loop share buffers and one flush.
+ * that are sent in one turn of the event loop share buffers and one flush. A connection that begins
+ * with a TLS handshake is decrypted here and not in the pipeline, which {@link #look} bypasses.
  */
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Effects {
     /** The event that ends a connection from outside. */
@@ -40,6 +42,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
     /** Small PDUs share a buffer of this size. */
     private static final int BATCH_BYTES = 16 * 1024;
 
+    private final TargetContext target;
     private final Channel channel;
     private final Runnable onPastConnect;
     private final PduEncoder encoder = new PduEncoder();
@@ -52,6 +55,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
     private boolean closing;
     private boolean isPaused;
     private boolean pastConnect;
+    private boolean hasRead;
+    private @Nullable TlsSession tls;
+
+    /** Of the read in which the incomplete TLS record began. */
+    private long recordStamp;
 
     /**
      * @param isForDiscovery whether nothing else is served where it was accepted
@@ -59,6 +67,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
      */
     ConnectionHandler(
             TargetContext target, Channel channel, boolean isForDiscovery, Runnable onPastConnect) {
+        this.target = target;
         this.channel = channel;
         this.shard = new EventLoopShard(channel.eventLoop());
         this.onPastConnect = onPastConnect;
@@ -100,12 +109,61 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
         ByteBuf in = (ByteBuf) message;
         try {
             if (!closing) {
-                // a read that did not fill its buffer has emptied the receive queue
-                machine.onRead(in, in.isWritable());
+                onRead(in);
                 notePastConnect();
             }
         } finally {
             in.release();
+        }
+    }
+
+    private void onRead(ByteBuf in) {
+        // a read that did not fill its buffer has emptied the receive queue
+        boolean queueEmpty = in.isWritable();
+        try {
+            if (!hasRead && in.isReadable()) {
+                hasRead = true;
+                if (TlsSession.startsWith(in.getByte(in.readerIndex()))) {
+                    tls = new TlsSession(target::tlsCandidates);
+                }
+            }
+            if (tls == null) {
+                machine.onRead(in, queueEmpty);
+            } else {
+                onCiphertext(tls, in, queueEmpty);
+            }
+        } catch (IOException e) {
+            LOG.info(
+                    "NVMe connection from {}: TLS failed: {}",
+                    channel.remoteAddress(),
+                    e.getMessage());
+            machine.onLost("TLS failed");
+        }
+    }
+
+    /** A command is as old as the first byte of its record, however late the rest arrives. */
+    private void onCiphertext(TlsSession session, ByteBuf in, boolean queueEmpty)
+            throws IOException {
+        machine.onReceived(in.readableBytes(), queueEmpty);
+        if (!session.isWithinRecord()) {
+            recordStamp = machine.stampOfLastRead();
+        }
+        long stamp = recordStamp;
+        long records = session.records();
+        ByteBuf plain = session.decrypt(in, channel.alloc());
+        try {
+            if (session.records() != records) {
+                recordStamp = machine.stampOfLastRead();
+            }
+            writeOutput(session);
+            if (plain.isReadable()) {
+                machine.onPlaintext(plain, session.psk(), stamp);
+            }
+        } finally {
+            plain.release();
+        }
+        if (session.isClosed()) {
+            machine.onLost("host has closed the TLS session");
         }
     }
 
@@ -177,7 +235,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
         encoder.encode(pdu, data, out);
         if (full != null && full != out) {
             // last, as writing may lead back here: PDUs leave in their order
-            channel.write(full);
+            write(full);
         }
         if (!flushScheduled) {
             flushScheduled = true;
@@ -190,9 +248,31 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
         ByteBuf out = batch;
         if (out != null) {
             batch = null;
-            channel.writeAndFlush(out);
-        } else {
-            channel.flush();
+            write(out);
+        }
+        channel.flush();
+    }
+
+    private void write(ByteBuf out) {
+        TlsSession session = tls;
+        if (session == null) {
+            channel.write(out);
+            return;
+        }
+        try {
+            session.encrypt(out);
+        } catch (IOException e) {
+            channel.pipeline().fireExceptionCaught(e);
+        } finally {
+            out.release();
+        }
+        writeOutput(session);
+    }
+
+    private void writeOutput(TlsSession session) {
+        ByteBuf records = session.output(channel.alloc());
+        if (records != null) {
+            channel.write(records);
         }
     }
 
@@ -206,10 +286,22 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
         if (!closing) {
             flush();
             closing = true;
+            if (tls != null) {
+                closeTls(tls);
+            }
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
             // who does not take what is left is not waited for
             shard.schedule(LINGER_NANOS, channel::close);
         }
+    }
+
+    private void closeTls(TlsSession session) {
+        try {
+            session.close();
+        } catch (IOException e) {
+            LOG.debug("no close_notify for {}", channel.remoteAddress(), e);
+        }
+        writeOutput(session);
     }
 
     @Override
@@ -238,7 +330,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Ef
             int bytes = socket.fd().read(room, room.position(), room.limit());
             if (bytes >= 0) {
                 in.writerIndex(bytes);
-                machine.onRead(in, in.isWritable());
+                onRead(in);
                 flush();
             }
             // else Netty will find the end, too

@@ -166,6 +166,11 @@ final class EveryVerbIT {
         Path secret = Files.writeString(cluster.directory().resolve("secret"), "correct-horse-1");
         verbs.run("host chap", HOST, "--secret-file", secret.toString());
         keys(cluster, verbs);
+        assertThat(verbs.run("host dhchap", HOST, "--generate").path("key").asString())
+                .startsWith("DHHC-1:01:");
+        assertThat(verbs.run("host tls", HOST, "--generate").path("tls").asBoolean()).isTrue();
+        verbs.run("host dhchap", HOST, "--none");
+        verbs.run("host tls", HOST, "--none");
         verbs.run("host chap", HOST, "--none");
         verbs.run("host nqn", HOST, "nqn.2014-08.org.example:host");
         verbs.run("volume map", "data", HOST, "--lun", "5");
