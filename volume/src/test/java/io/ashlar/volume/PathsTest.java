@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -213,6 +219,19 @@ class PathsTest {
         world.run(100 * MILLI);
         assertThat(service.chap("host")).contains(secrets);
         assertThat(service.chap("stranger")).isEmpty();
+    }
+
+    /** Protects a host with an NVMe key, even one that this node cannot decrypt. */
+    @Test
+    void aHostWithOnlyAnNvmeKeyIsOpenOverNeitherProtocol() {
+        VolumeService service = world.node(2).volumes.service();
+        Optional<Sealed> key = Optional.of(new Sealed(new KeyId(5), Payload.zeros(64)));
+        SealedNvmeKeys keys = new SealedNvmeKeys(Optional.empty(), Optional.empty(), key);
+        world.log.host(new HostRecord("host").with(keys));
+        world.run(100 * MILLI);
+        assertThat(service.chap("host")).contains(ChapSecrets.MISSING);
+        assertThat(service.nvmeKeys("host")).isEqualTo(NvmeKeys.UNREADABLE);
+        assertThat(service.nvmeKeys("stranger")).isEqualTo(NvmeKeys.NONE);
     }
 
     @Test
