@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.common.Clock;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
@@ -25,6 +26,12 @@ import org.rocksdb.RocksDBException;
 final class BlockIndex {
     private static final String WHAT = "places of blocks";
 
+    /** A load that takes longer than this has probably read from the disk. */
+    private static final long SLOW_LOAD_NANOS = 60_000;
+
+    /** The share of slow loads is a moving average over about this many. */
+    private static final int LOADS_AVERAGED = 64;
+
     /** 16 blocks of a chunk's layer, counted in such units from the chunk's first. */
     record Key(PgId pg, ChunkId chunk, int unit) {
         byte[] bytes() {
@@ -49,6 +56,10 @@ final class BlockIndex {
     private final ReadOptions readOptions;
     private final PackedBlocks packed;
     private final int unitsMax;
+    private final Clock clock;
+
+    /** From 0 to 1. Updated without a lock: a lost sample does not matter. */
+    private volatile double slowLoadShare;
 
     /** All below is guarded by this. The least recently used is first. */
     private final LinkedHashMap<Key, Known> known = new LinkedHashMap<>(1024, 0.75f, true);
@@ -73,12 +84,14 @@ final class BlockIndex {
             ColumnFamilyHandle family,
             ReadOptions readOptions,
             PackedBlocks packed,
-            int unitsMax) {
+            int unitsMax,
+            Clock clock) {
         this.db = db;
         this.family = family;
         this.readOptions = readOptions;
         this.packed = packed;
         this.unitsMax = unitsMax;
+        this.clock = clock;
     }
 
     // ---- the write thread's
@@ -99,11 +112,12 @@ final class BlockIndex {
         return db.get(family, readOptions, key.bytes()) != null;
     }
 
-    /** Readers see all of these from here on, and RocksDB gets them next. */
-    void show(Map<Key, Unit> changed) {
+    /** Readers see all of these from here on. Returns the commit's number for {@link #onStored}. */
+    long show(Map<Key, Unit> changed) {
         synchronized (known) {
             shown++;
             changed.forEach((key, unit) -> known.put(key, new Known(unit, shown)));
+            return shown;
         }
     }
 
@@ -116,14 +130,16 @@ final class BlockIndex {
         }
     }
 
-    /** RocksDB has all that was shown. */
-    void onStored() {
+    // ---- any thread's
+
+    /** RocksDB has all commits up to this one. A drop is applied alone, and at once. */
+    void onStored(long commit) {
         synchronized (known) {
             if (dropped != null) {
                 dropped = null;
                 forgotten = ++shown; // what was read from RocksDB until now may be too old
             }
-            stored = shown;
+            stored = commit;
             forgetSome();
         }
     }
@@ -140,7 +156,18 @@ final class BlockIndex {
         }
     }
 
-    // ---- any thread's
+    /** Whether a considerable part of the recent loads waited for the disk. */
+    boolean areLoadsSlow() {
+        return slowLoadShare > 0.25;
+    }
+
+    /** Whether the unit of the range's first block is in memory. */
+    boolean isCached(PgId pg, BlockRange range) {
+        Key key = new Key(pg, range.chunk(), range.first() / Unit.BLOCKS);
+        synchronized (known) {
+            return known.containsKey(key);
+        }
+    }
 
     /** The units that a range touches, in order, all as some commit left them. */
     List<Unit> find(PgId pg, BlockRange range) throws RocksDBException {
@@ -182,7 +209,11 @@ final class BlockIndex {
 
     private Unit load(Key key) throws RocksDBException {
         byte[] bytes = key.bytes();
+        long begun = clock.nanos();
         byte @Nullable [] value = db.get(family, readOptions, bytes);
+        int sample = clock.nanos() - begun > SLOW_LOAD_NANOS ? 1 : 0;
+        double share = slowLoadShare;
+        slowLoadShare = share + (sample - share) / LOADS_AVERAGED;
         return value == null
                 ? packed.unnamed(key.pg, key.chunk, key.unit * Unit.BLOCKS)
                 : Unit.decode(Seal.open(WHAT, bytes, value));

@@ -24,6 +24,7 @@ final class Checkpoints {
     private static final long STALLED_LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final RocksStore store;
+    private final IndexBacklog backlog;
     private final FlushStamp stamp;
     private final PayloadStore payloads;
     private final DroppedGroups dropped;
@@ -50,6 +51,7 @@ final class Checkpoints {
     Checkpoints(
             String name,
             RocksStore store,
+            IndexBacklog backlog,
             FlushStamp stamp,
             PayloadStore payloads,
             DroppedGroups dropped,
@@ -57,6 +59,7 @@ final class Checkpoints {
             long bytesMax,
             Failure failure) {
         this.store = store;
+        this.backlog = backlog;
         this.stamp = stamp;
         this.payloads = payloads;
         this.dropped = dropped;
@@ -81,7 +84,7 @@ final class Checkpoints {
         return true;
     }
 
-    /** A commit is complete, and RocksDB has it. */
+    /** A commit is complete. */
     void afterCommit(Batch batch) throws RocksDBException, IOException {
         bytes += batch.bytes();
         rangeTombstones += batch.rangeTombstones();
@@ -99,6 +102,7 @@ final class Checkpoints {
                 if (!payloads.isAllForced()) {
                     payloads.force();
                 }
+                backlog.apply();
                 PayloadStore.Mark next = payloads.mark(dropped.isSwept(), sizes.encode());
                 stamp.beforeFlush();
                 store.beginFlush();

@@ -36,6 +36,7 @@ final class Covers {
     private final RocksDB db;
     private final ColumnFamilyHandle family;
     private final ReadOptions readOptions;
+    private final IndexBacklog backlog;
 
     /**
      * The write thread's: as they are after all that was added to its present batch. The oldest is
@@ -48,19 +49,23 @@ final class Covers {
      */
     private final Set<PgId> dropped = new HashSet<>();
 
-    Covers(RocksDB db, ColumnFamilyHandle stateFamily, ReadOptions readOptions) {
+    Covers(RocksDB db, ColumnFamilyHandle stateFamily, ReadOptions readOptions, IndexBacklog backlog) {
         this.db = db;
         this.family = stateFamily;
         this.readOptions = readOptions;
+        this.backlog = backlog;
     }
 
     // ---- the write thread's
 
     /** A new batch begins. */
-    void begin() {
+    void begin() throws RocksDBException {
         dropped.clear();
-        while (recent.size() > RECENT_MAX) {
-            recent.pollFirstEntry();
+        if (recent.size() > RECENT_MAX) {
+            backlog.apply(); // RocksDB must have what is evicted
+            while (recent.size() > RECENT_MAX / 8 * 7) {
+                recent.pollFirstEntry();
+            }
         }
     }
 
@@ -130,6 +135,7 @@ final class Covers {
      */
     NavigableMap<Long, BitSet> of(PgId pg, VolumeId volume, long index, long first, long last)
             throws RocksDBException {
+        backlog.apply();
         NavigableMap<Long, BitSet> covers = new TreeMap<>();
         byte[] end = Keys.cover(pg, new ChunkId(volume, last, index));
         // The bound is exclusive. Without it, the seek would scan the tombstones of later chunks.

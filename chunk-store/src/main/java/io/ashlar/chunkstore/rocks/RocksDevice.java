@@ -79,6 +79,8 @@ public final class RocksDevice implements ChunkDevice {
     private final DeviceId id;
     private final RocksStore store;
     private final PayloadStore payloads;
+    private final IndexBacklog backlog;
+    private final IndexPrefetch prefetch;
     private final ChunkReader chunks;
     private final PoolSizes sizes = new PoolSizes();
     private final GroupRecords records;
@@ -145,12 +147,10 @@ public final class RocksDevice implements ChunkDevice {
         PackedBlocks packed =
                 new PackedBlocks(
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
-        BlockIndex index = new BlockIndex(db, places, readOptions, packed, unitsMax());
+        BlockIndex index = new BlockIndex(db, places, readOptions, packed, unitsMax(), config.clock());
         IndexGate gate = new IndexGate(payloads);
         this.chunks = new ChunkReader(db, places, readOptions, payloads, index, packed, gate);
         this.records = new GroupRecords(db, store.logFamily(), store.stateFamily(), readOptions);
-        Covers covers = new Covers(db, store.stateFamily(), readOptions);
-        this.layerReader = new LayerReader(chunks, covers);
         this.queue =
                 new DeviceQueue(
                         directory.toString(),
@@ -158,6 +158,10 @@ public final class RocksDevice implements ChunkDevice {
                         config.pendingMax(),
                         config.pendingBytesMax(),
                         config.clock());
+        this.prefetch = new IndexPrefetch(index, queue);
+        this.backlog = new IndexBacklog("index-" + directory.getFileName(), store, index, failure);
+        Covers covers = new Covers(db, store.stateFamily(), readOptions, backlog);
+        this.layerReader = new LayerReader(chunks, covers);
         this.readThreads =
                 new ReadThreads(
                         "read-" + directory.getFileName(),
@@ -182,6 +186,7 @@ public final class RocksDevice implements ChunkDevice {
                 new Checkpoints(
                         "flush-" + directory.getFileName(),
                         store,
+                        backlog,
                         stamp,
                         payloads,
                         dropped,
@@ -197,6 +202,7 @@ public final class RocksDevice implements ChunkDevice {
                                         store,
                                         payloads,
                                         index,
+                                        backlog,
                                         new ChunkWriter(payloads, index, packed, sizes, places),
                                         records,
                                         covers,
@@ -422,6 +428,7 @@ public final class RocksDevice implements ChunkDevice {
                         0,
                         _ -> {
                             try {
+                                backlog.apply();
                                 result.complete(lookup.run());
                             } catch (RocksDBException | RuntimeException | Error e) {
                                 failure.set("the log or state cannot be read: " + e, e);
@@ -459,6 +466,7 @@ public final class RocksDevice implements ChunkDevice {
     }
 
     private void submit(PendingWrite write) {
+        prefetch.start(write);
         if (!queue.offer(write)) {
             write.complete(failure.result());
         }
@@ -617,6 +625,7 @@ public final class RocksDevice implements ChunkDevice {
                     }
                     T answer;
                     try {
+                        backlog.apply();
                         answer = question.answer(scratch);
                     } catch (RocksDBException | RuntimeException | Error e) {
                         failure.set("reading keys failed: " + e, e);
@@ -685,6 +694,7 @@ public final class RocksDevice implements ChunkDevice {
         queue.closeWrites();
         ReadThreads.joinUninterruptibly(writeThread);
         readThreads.close();
+        backlog.close();
         checkpoints.close();
         keeper.close();
         roomMaker.close();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The one thread that writes to a device. What arrived while it waited for the disk becomes one
  * commit: payloads and a record in the device's file, and one flush for both. Then readers see it,
- * the index gets it, and the callbacks are handed to their executors, in order. A commit of which
+ * it joins the {@link IndexBacklog}, and the callbacks are handed to their executors, in order. A commit of which
  * all may be cached goes without the flush.
  */
 final class WriteThread implements Runnable {
@@ -36,6 +36,7 @@ final class WriteThread implements Runnable {
     private final RocksStore store;
     private final PayloadStore payloads;
     private final BlockIndex index;
+    private final IndexBacklog backlog;
     private final ChunkWriter chunks;
     private final GroupRecords records;
     private final Covers covers;
@@ -56,6 +57,7 @@ final class WriteThread implements Runnable {
             RocksStore store,
             PayloadStore payloads,
             BlockIndex index,
+            IndexBacklog backlog,
             ChunkWriter chunks,
             GroupRecords records,
             Covers covers,
@@ -71,6 +73,7 @@ final class WriteThread implements Runnable {
         this.store = store;
         this.payloads = payloads;
         this.index = index;
+        this.backlog = backlog;
         this.chunks = chunks;
         this.records = records;
         this.covers = covers;
@@ -155,8 +158,10 @@ final class WriteThread implements Runnable {
             throw new IOException("a commit is larger than the journal space it was admitted for");
         }
         boolean isDrop = group.getFirst().drops();
-        Snapshot former = isDrop ? store.db().getSnapshot() : null;
+        Snapshot former = null;
         if (isDrop) {
+            backlog.apply();
+            former = store.db().getSnapshot();
             payloads.commitDrop(contents);
         } else {
             payloads.commit(contents);
@@ -167,9 +172,10 @@ final class WriteThread implements Runnable {
             if (isDrop) {
                 index.showDropped(group.getFirst().ops().getFirst().pg());
             }
-            index.show(chunks.changed());
-            store.write(batch);
-            index.onStored();
+            backlog.add(contents, index.show(chunks.changed()));
+            if (isDrop || chunks.hasPacked()) {
+                backlog.apply(); // readers take compressed blocks from RocksDB
+            }
         } finally {
             gate.unlock();
         }
@@ -233,6 +239,7 @@ final class WriteThread implements Runnable {
             return true;
         }
         if (piece != null) {
+            backlog.apply();
             for (BlockIndex.Key unit : piece.units()) {
                 chunks.moveFormer(batch, unit);
             }
