@@ -1,5 +1,7 @@
 package io.ashlar.benchmarks;
 
+import java.util.List;
+import io.ashlar.common.Check;
 import com.sun.management.OperatingSystemMXBean;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Option;
 
 /**
  * Where stores with segments and cleaners grow slow: a device that is mostly full, whose blocks are
- * overwritten at random, one after the other.
+ * overwritten at random, one after the other. Then it measures reads and large writes on that
+ * fragmented device.
  */
 @Command(
         name = "bin/test bench overwrites",
@@ -70,14 +73,14 @@ final class OverwriteBenchmark implements Callable<Integer> {
                         .withReserveBytes(256L << 20);
         RocksChunkDevice.format(config, RandomSource.system());
         try (ChunkDevice device = RocksChunkDevice.open(config, _ -> false)) {
-            run(device);
+            run(device, path.resolve("blocks"));
         } finally {
             QueueBenchmark.deleteTree(path);
         }
         return 0;
     }
 
-    private void run(ChunkDevice device) throws Exception {
+    private void run(ChunkDevice device, Path file) throws Exception {
         var groups = new DeviceLoad.Groups();
         long bytes = ((long) gibibytes << 30) / 100 * fullPercent;
         int blocks = (int) (bytes / Sizes.BLOCK_BYTES / FILL_BLOCKS * FILL_BLOCKS);
@@ -109,6 +112,32 @@ final class OverwriteBenchmark implements Callable<Integer> {
         System.out.printf("%-28s %10.0f%n", "p99 us", latencies.micros(0.99));
         System.out.printf("%-28s %10.0f%n", "p99.9 us", latencies.micros(0.999));
         row("p99.9 in times of p50", latencies.micros(0.999) / median, SLOWEST_MAX);
+
+        System.out.printf("%n%-38s %10s %10s%n", "afterwards, not cached", "ops/s", "CPU us");
+        var small = new DeviceLoad.Kind(1, blocks, 1, false, false, 32);
+        var large = new DeviceLoad.Kind(1, blocks, FILL_BLOCKS, false, true, 8);
+        new DeviceLoad(device, groups, clock, small).run(blocks / 4, Long.MAX_VALUE); // compiled
+        measure("read 4 KiB, 32", new DeviceLoad(device, groups, clock, small), blocks / 8, file);
+        for (int pass = 1; pass <= 3; pass++) {
+            DeviceLoad reads = new DeviceLoad(device, groups, clock, large);
+            measure("read 256 KiB, 8, pass " + pass, reads, blocks / FILL_BLOCKS, file);
+        }
+        DeviceLoad writes = new DeviceLoad(device, groups, clock, fill);
+        measure("write 256 KiB, 8, a tenth of the data", writes, blocks / FILL_BLOCKS / 10, file);
+    }
+
+    private void measure(String name, DeviceLoad load, int count, Path file) throws Exception {
+        List<String> evict =
+                List.of("dd", "of=" + file, "oflag=nocache", "conv=notrunc,fdatasync", "count=0");
+        Check.invariant(new ProcessBuilder(evict).start().waitFor() == 0, "%s failed", evict);
+        long cpu = system.getProcessCpuTime();
+        long begun = clock.nanos();
+        long operations = load.run(count, Long.MAX_VALUE);
+        System.out.printf(
+                "%-38s %10.0f %10.1f%n",
+                name,
+                operations * 1e9 / (clock.nanos() - begun),
+                (system.getProcessCpuTime() - cpu) / 1e3 / operations);
     }
 
     private static void row(String what, double measured, double goal) {

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore;
 
+import java.util.Optional;
 import static io.ashlar.chunkstore.TestDevice.PG;
 import static io.ashlar.chunkstore.TestDevice.append;
 import static io.ashlar.chunkstore.TestDevice.await;
@@ -34,7 +35,18 @@ class QueuedReadsTest {
             device.write(append(1, range(0, BLOCKS), written));
             CountDownLatch held = new CountDownLatch(1);
             for (int i = 0; i < config.readerThreads(); i++) {
-                device.device.read(PG, range(0, 1), Runnable::run, _ -> awaitQuietly(held));
+                // One at a time, or one thread would take them all as a batch.
+                CountDownLatch taken = new CountDownLatch(1);
+                device.device.chunks(
+                        PG,
+                        Optional.empty(),
+                        1,
+                        Runnable::run,
+                        _ -> {
+                            taken.countDown();
+                            awaitQuietly(held);
+                        });
+                awaitQuietly(taken);
             }
             List<CompletableFuture<ReadResult>> results = new ArrayList<>();
             for (int block = 0; block < BLOCKS; block++) {

@@ -15,7 +15,7 @@ public final class FragmentedAllocator {
     /** Each draw takes half of the pages that are still free. */
     private static final int DRAWS = 4;
 
-    private final FreePages free = new FreePages(0, _ -> false);
+    private final FreePages free = new FreePages(0, _ -> false, () -> true);
 
     public FragmentedAllocator(long deviceBytes) {
         RandomSource random = RandomSource.seeded(1);

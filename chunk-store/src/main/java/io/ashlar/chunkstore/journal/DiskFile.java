@@ -22,6 +22,7 @@ public final class DiskFile implements PageFile {
     private final Path path;
     private final FileChannel channel;
     private final FileSpace room;
+    private @Nullable ReadDescriptors readDescriptors;
 
     /** Passes the cache by; null where the file system cannot do that. */
     private volatile @Nullable FileChannel direct;
@@ -117,6 +118,14 @@ public final class DiskFile implements PageFile {
         }
     }
 
+    /** Opened on first use, since only the payload file needs them. */
+    synchronized ReadDescriptors readDescriptors() throws IOException {
+        if (readDescriptors == null) {
+            readDescriptors = ReadDescriptors.open(path, direct != null);
+        }
+        return readDescriptors;
+    }
+
     /**
      * Reads a page from the disk, and not from memory; false where that cannot be done.
      *
@@ -167,7 +176,11 @@ public final class DiskFile implements PageFile {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
+        if (readDescriptors != null) {
+            readDescriptors.close();
+            readDescriptors = null;
+        }
         room.close();
         FileChannel passing = direct;
         if (passing != null) {

@@ -17,10 +17,7 @@ import java.nio.file.Path;
  * FIEMAP} and {@code SEEK_HOLE}, which Java does not have. On a file system without {@code
  * fallocate} nothing is done, and files grow as they are written.
  */
-@SuppressWarnings("restricted") // calls into the C library, which is loaded anyway
 final class FileSpace implements AutoCloseable {
-    private static final int READ_AND_WRITE = 2;
-    private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int KEEP_SIZE = 1;
     private static final int PUNCH_HOLE = 2;
     private static final int SEEK_HOLE = 4;
@@ -43,20 +40,9 @@ final class FileSpace implements AutoCloseable {
     private static final int FILE_TOO_LARGE = 27;
     private static final int NOT_SUPPORTED = 95;
     private static final int NO_SUCH_CALL = 38;
-    private static final int INTERRUPTED = 4;
 
-    private static final MemoryLayout STATE = Linker.Option.captureStateLayout();
-    private static final VarHandle ERRNO =
-            STATE.varHandle(MemoryLayout.PathElement.groupElement("errno"));
-
-    private static final MethodHandle OPEN =
-            function(
-                    "open",
-                    FunctionDescriptor.of(
-                            ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT),
-                    Linker.Option.firstVariadicArg(2));
     private static final MethodHandle FALLOCATE =
-            function(
+            Libc.function(
                     "fallocate",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT,
@@ -65,7 +51,7 @@ final class FileSpace implements AutoCloseable {
                             ValueLayout.JAVA_LONG,
                             ValueLayout.JAVA_LONG));
     private static final MethodHandle LSEEK =
-            function(
+            Libc.function(
                     "lseek",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_LONG,
@@ -73,7 +59,7 @@ final class FileSpace implements AutoCloseable {
                             ValueLayout.JAVA_LONG,
                             ValueLayout.JAVA_INT));
     private static final MethodHandle IOCTL =
-            function(
+            Libc.function(
                     "ioctl",
                     FunctionDescriptor.of(
                             ValueLayout.JAVA_INT,
@@ -81,45 +67,13 @@ final class FileSpace implements AutoCloseable {
                             ValueLayout.JAVA_LONG,
                             ValueLayout.ADDRESS),
                     Linker.Option.firstVariadicArg(2));
-    private static final MethodHandle CLOSE =
-            function("close", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
 
     private final Path path;
     private final int descriptor;
 
     FileSpace(Path path) throws IOException {
         this.path = path;
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(STATE);
-            MemorySegment name = arena.allocateFrom(path.toAbsolutePath().toString());
-            descriptor = (int) OPEN.invokeExact(state, name, READ_AND_WRITE | CLOSE_ON_EXEC);
-            if (descriptor < 0) {
-                throw new IOException(path + " cannot be opened: error " + errno(state));
-            }
-        } catch (Throwable e) {
-            throw rethrown(e);
-        }
-    }
-
-    private static MethodHandle function(
-            String name, FunctionDescriptor type, Linker.Option... options) {
-        Linker.Option[] all = java.util.Arrays.copyOf(options, options.length + 1);
-        all[options.length] = Linker.Option.captureCallState("errno");
-        SymbolLookup library = Linker.nativeLinker().defaultLookup();
-        return Linker.nativeLinker().downcallHandle(library.findOrThrow(name), type, all);
-    }
-
-    private static int errno(MemorySegment state) {
-        return (int) ERRNO.get(state, 0L);
-    }
-
-    private static IOException rethrown(Throwable e) throws IOException {
-        return switch (e) {
-            case IOException known -> known;
-            case RuntimeException known -> throw known;
-            case Error known -> throw known;
-            default -> new IOException(e);
-        };
+        this.descriptor = Libc.open(path, Libc.O_RDWR);
     }
 
     /** Takes room for a part of the file, which grows if it has to; false if there is none. */
@@ -153,7 +107,7 @@ final class FileSpace implements AutoCloseable {
      */
     boolean isAllocated(long at, long bytes) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(STATE);
+            MemorySegment state = arena.allocate(Libc.STATE);
             MemorySegment map =
                     arena.allocate(MAP_BYTES + EXTENTS_PER_CALL * EXTENT_BYTES, Long.BYTES);
             map.set(ValueLayout.JAVA_INT, MAP_CAPACITY_AT, EXTENTS_PER_CALL);
@@ -172,7 +126,7 @@ final class FileSpace implements AutoCloseable {
             }
             return true;
         } catch (Throwable e) {
-            throw rethrown(e);
+            throw Libc.rethrown(e);
         }
     }
 
@@ -192,28 +146,20 @@ final class FileSpace implements AutoCloseable {
 
     private int call(int mode, long at, long bytes) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(STATE);
+            MemorySegment state = arena.allocate(Libc.STATE);
             while ((int) FALLOCATE.invokeExact(state, descriptor, mode, at, bytes) != 0) {
-                if (errno(state) != INTERRUPTED) {
-                    return errno(state);
+                if (Libc.errno(state) != Libc.EINTR) {
+                    return Libc.errno(state);
                 }
             }
             return 0;
         } catch (Throwable e) {
-            throw rethrown(e);
+            throw Libc.rethrown(e);
         }
     }
 
     @Override
     public void close() throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = arena.allocate(STATE);
-            int result = (int) CLOSE.invokeExact(state, descriptor);
-            if (result != 0) {
-                throw new IOException(path + " cannot be closed: error " + errno(state));
-            }
-        } catch (Throwable e) {
-            throw rethrown(e);
-        }
+        Libc.close(descriptor, path);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.journal;
 
+import java.util.function.BooleanSupplier;
 import io.ashlar.common.Check;
 import java.io.IOException;
 import java.util.Arrays;
@@ -7,9 +8,12 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pages of the file are free. They are handed out in order through one region after the
- * other, so that what comes together lies together; the next region is the emptiest one, or a new
- * one at the end of the file while none is half empty and the disk has room. For one thread.
+ * Allocates the pages of the file. For one thread.
+ *
+ * <p>Two cursors move through one region after the other. The one for small writes takes every free
+ * page that it passes. The one for large writes takes only runs of at least {@link #RUN_PAGES}. The
+ * next region is the emptiest one, or a new one at the end of the file while none is half empty and
+ * the disk has room. When that room runs low, small writes fill holes and leave it to large ones.
  */
 final class FreePages {
     /** 16 MiB. */
@@ -17,6 +21,15 @@ final class FreePages {
 
     /** Of a region, a bit for each page. */
     static final int WORDS = REGION_PAGES / Long.SIZE;
+
+    /** 64 KiB. */
+    static final int RUN_PAGES = 16;
+
+    /** Regions that one search for a run looks at, when the file cannot grow. */
+    private static final int SEARCHED_REGIONS = 16;
+
+    /** After a failed search, so many pages of large writes go to holes. */
+    private static final int PAGES_BETWEEN_SEARCHES = 64;
 
     /** The most regions in one hole punch at the start, so that its pages fit an int. */
     private static final int PUNCHED_REGIONS_MAX = 1 << 16;
@@ -39,7 +52,18 @@ final class FreePages {
         boolean isHole;
     }
 
+    private static final class Cursor {
+        int region = RegionsByFreePages.NONE;
+        int page = REGION_PAGES;
+
+        void moveTo(int newRegion, int newPage) {
+            region = newRegion;
+            page = newPage;
+        }
+    }
+
     private final long firstPage;
+    private final BooleanSupplier isRoomPlentiful;
     private final Growth growth;
     private Region[] regions = new Region[16];
     private int regionCount;
@@ -51,13 +75,16 @@ final class FreePages {
     private int holes;
     private int grown;
     private long free;
-    private int current;
-    private int cursor = REGION_PAGES;
+    private final Cursor small = new Cursor();
+    private final Cursor large = new Cursor();
+    private int lastSearched;
+    private int pagesUntilSearch;
 
     /**
      * @param firstPage where the first region begins
      */
-    FreePages(long firstPage, Growth growth) {
+    FreePages(long firstPage, Growth growth, BooleanSupplier isRoomPlentiful) {
+        this.isRoomPlentiful = isRoomPlentiful;
         this.firstPage = firstPage;
         this.growth = growth;
     }
@@ -172,7 +199,7 @@ final class FreePages {
      * @return its first page, or -1
      */
     long giveUpRegion(long keptPages) {
-        int region = byFreePages.lastEmptyExcept(current);
+        int region = byFreePages.lastEmptyExcept(small.region);
         if (region == RegionsByFreePages.NONE || free - REGION_PAGES <= keptPages) {
             return -1;
         }
@@ -184,37 +211,108 @@ final class FreePages {
     long take() throws IOException {
         Check.invariant(free > 0, "a page is taken, and none is free");
         while (true) {
-            int page = cursor < REGION_PAGES ? nextFree(regions[current], cursor) : REGION_PAGES;
-            if (page < REGION_PAGES) {
-                cursor = page + 1;
-                mark(current, page);
-                return firstPage + (long) current * REGION_PAGES + page;
+            if (small.page < REGION_PAGES) {
+                small.page = nextFree(regions[small.region], small.page);
             }
-            chooseRegion();
+            if (small.page < REGION_PAGES) {
+                return take(small);
+            }
+            small.moveTo(regionForSmall(), 0);
         }
     }
 
-    private void chooseRegion() throws IOException {
+    private long take(Cursor cursor) {
+        mark(cursor.region, cursor.page);
+        return firstPageOf(cursor.region) + cursor.page++;
+    }
+
+    private int regionForSmall() throws IOException {
         int emptiest = byFreePages.emptiest();
-        current = regions[emptiest].free < REGION_PAGES / 2 && grow() ? grown : emptiest;
-        cursor = 0;
+        if (!isRoomPlentiful.getAsBoolean()) {
+            int partial = byFreePages.emptiestPartialExcept(large.region);
+            return partial == RegionsByFreePages.NONE ? emptiest : partial;
+        }
+        return regions[emptiest].free < REGION_PAGES / 2 && grow() ? grown : emptiest;
+    }
+
+    /** Takes a page for a large write; there is one. */
+    long takeInRun() throws IOException {
+        if (large.page < REGION_PAGES && nextFree(regions[large.region], large.page) == large.page) {
+            return take(large);
+        }
+        if (--pagesUntilSearch > 0) {
+            return take();
+        }
+        if (seekRun()) {
+            return take(large);
+        }
+        pagesUntilSearch = PAGES_BETWEEN_SEARCHES;
+        return take();
+    }
+
+    /** Moves the cursor of large writes to a run of free pages; false if it finds none. */
+    boolean seekRun() throws IOException {
+        if (large.page < REGION_PAGES && seekRun(large.region, large.page)) {
+            return true;
+        }
+        int emptiest = byFreePages.emptiest();
+        boolean isHalfEmpty =
+                emptiest != RegionsByFreePages.NONE && regions[emptiest].free >= REGION_PAGES / 2;
+        if ((isHalfEmpty && seekRun(emptiest, 0)) || (grow() && seekRun(grown, 0))) {
+            return true;
+        }
+        if (emptiest != RegionsByFreePages.NONE && seekRun(emptiest, 0)) {
+            return true;
+        }
+        for (int i = 0; i < Math.min(SEARCHED_REGIONS, regionCount); i++) {
+            lastSearched = (lastSearched + 1) % regionCount;
+            if (seekRun(lastSearched, 0)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean seekRun(int number, int from) {
+        Region region = regions[number];
+        int start = nextFree(region, from);
+        while (start <= REGION_PAGES - RUN_PAGES) {
+            int end = nextTaken(region, start);
+            if (end - start >= RUN_PAGES) {
+                large.moveTo(number, start);
+                pagesUntilSearch = 0;
+                return true;
+            }
+            start = nextFree(region, end);
+        }
+        return false;
+    }
+
+    /** The region has a free page. */
+    private static int nextTaken(Region region, int from) {
+        long[] taken = region.taken;
+        return taken == null ? REGION_PAGES : nextBit(taken, from, 0);
     }
 
     private static int nextFree(Region region, int from) {
-        if (region.free == 0) {
+        if (region.free == 0 || from == REGION_PAGES) {
             return REGION_PAGES;
         }
         long[] taken = region.taken;
-        if (taken == null) {
-            return from;
-        }
+        return taken == null ? from : nextBit(taken, from, -1);
+    }
+
+    /**
+     * @param inverted 0 to find a set bit, -1 to find a clear one
+     */
+    private static int nextBit(long[] taken, int from, long inverted) {
         int word = from >> 6;
-        long open = ~taken[word] & -1L << from;
+        long open = (taken[word] ^ inverted) & -1L << from;
         while (open == 0) {
             if (++word == taken.length) {
                 return REGION_PAGES;
             }
-            open = ~taken[word];
+            open = taken[word] ^ inverted;
         }
         return (word << 6) + Long.numberOfTrailingZeros(open);
     }

@@ -32,6 +32,9 @@ import org.slf4j.LoggerFactory;
 public final class PayloadStore implements AutoCloseable {
     public static final int BLOCK_BYTES = PageFile.PAGE_BYTES;
 
+    /** Writes of at least so many blocks are allocated in runs of at least as many pages. */
+    public static final int RUN_BLOCKS = FreePages.RUN_PAGES;
+
     private static final Logger LOG = LoggerFactory.getLogger(PayloadStore.class);
 
     /** Payloads that lie side by side are written together, so many bytes of them at most. */
@@ -57,6 +60,11 @@ public final class PayloadStore implements AutoCloseable {
     /** Answers whether the disk has room for so many bytes more of this file. Any thread. */
     public interface Room {
         boolean isFor(long bytes);
+
+        /** Whether small writes may use up contiguous free space, too. */
+        default boolean isPlentiful() {
+            return true;
+        }
     }
 
     /** What the index makes of the journal's batches, when a store is opened. */
@@ -152,7 +160,11 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     private FreePages allFree(Room room) throws IOException {
-        FreePages all = new FreePages(journal.firstPageAfter(), first -> extend(file, room, first));
+        FreePages all =
+                new FreePages(
+                        journal.firstPageAfter(),
+                        first -> extend(file, room, first),
+                        room::isPlentiful);
         for (long end = (long) journal.firstPageAfter() + FreePages.REGION_PAGES;
                 end <= file.pages();
                 end += FreePages.REGION_PAGES) {
@@ -326,7 +338,20 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Writes a block to a free page and tells which; {@link #ensure} said that there is one. */
     public int write(byte[] data, int offset, int checksum) throws IOException {
-        long page = free.take();
+        return write(free.take(), data, offset, checksum);
+    }
+
+    /** Likewise for a block of a large write: to a run of free pages, if there is one. */
+    public int writeInRun(byte[] data, int offset, int checksum) throws IOException {
+        return write(free.takeInRun(), data, offset, checksum);
+    }
+
+    /** Whether the next {@link #RUN_BLOCKS} calls of {@link #writeInRun} get adjacent pages. */
+    public boolean hasRun() throws IOException {
+        return free.seekRun();
+    }
+
+    private int write(long page, byte[] data, int offset, int checksum) throws IOException {
         named.incrementAndGet();
         boolean goesOn = stage.position() > 0 && page == stagedFrom + stagedPages();
         if (!goesOn || !stage.hasRemaining()) {
@@ -423,6 +448,7 @@ public final class PayloadStore implements AutoCloseable {
 
     private void commit(int kind, byte[] batch) throws IOException {
         writeStage();
+        pages = free.pages();
         long sequence = journal.append(kind, written, freed, batch);
         changes.addCommit(written.toArray(), freed.toArray());
         if (freed.size() > 0) {

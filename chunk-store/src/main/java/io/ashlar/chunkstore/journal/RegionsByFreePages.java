@@ -68,6 +68,20 @@ final class RegionsByFreePages {
         return NONE;
     }
 
+    /** Likewise among the regions that are partly used, other than the given one. */
+    int emptiestPartialExcept(int region) {
+        for (int head = EMPTY_BUCKET - 1; head >= 0; head--) {
+            int node = next[head];
+            if (node != head && node == BUCKETS + region) {
+                node = next[node];
+            }
+            if (node != head) {
+                return node - BUCKETS;
+            }
+        }
+        return NONE;
+    }
+
     /** The wholly empty region that would be used last, other than the given one, or none. */
     int lastEmptyExcept(int region) {
         int node = previous[EMPTY_BUCKET];

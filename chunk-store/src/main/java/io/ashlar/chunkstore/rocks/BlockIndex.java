@@ -109,6 +109,12 @@ final class BlockIndex {
 
     /** Whether the newest commit, or one before, has left anything of the unit. */
     boolean isNamed(Key key) throws RocksDBException {
+        synchronized (known) {
+            Known found = known.get(key);
+            if (found != null && found.commit > 0) {
+                return !found.unit.isEmpty();
+            }
+        }
         return db.get(family, readOptions, key.bytes()) != null;
     }
 

@@ -1,5 +1,8 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.journal.PageReader;
+import io.ashlar.common.WireFormatException;
+import java.util.function.Consumer;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDigest;
 import io.ashlar.chunkstore.Inspection;
@@ -33,12 +36,6 @@ final class ChunkReader {
     /** Blocks of the largest chunk. */
     static final int BLOCKS_MAX = Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES;
 
-    /** Blocks that are read at a time. */
-    private static final int SLOTS = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
-
-    /** Keeps the digest of a bad block apart from any good one's. */
-    private static final long BAD_BLOCK = 0xBADB_10C0_BADB_10C1L;
-
     private final RocksDB db;
     private final ColumnFamilyHandle family;
     private final ReadOptions readOptions;
@@ -47,6 +44,9 @@ final class ChunkReader {
     private final PackedBlocks packed;
 
     private final IndexGate gate;
+    private final Defragmenter defragmenter;
+    private final Failure failure;
+    private final CacheAdmission cache = new CacheAdmission();
 
     ChunkReader(
             RocksDB db,
@@ -55,7 +55,9 @@ final class ChunkReader {
             PayloadStore payloads,
             BlockIndex index,
             PackedBlocks packed,
-            IndexGate gate) {
+            IndexGate gate,
+            Defragmenter defragmenter,
+            Failure failure) {
         this.db = db;
         this.family = family;
         this.readOptions = readOptions;
@@ -63,28 +65,46 @@ final class ChunkReader {
         this.index = index;
         this.packed = packed;
         this.gate = gate;
+        this.defragmenter = defragmenter;
+        this.failure = failure;
     }
 
-    /** A reader's own memory. */
+    /** A reader thread's buffers, and the reads that it has queued. */
     static final class Scratch {
         final PackedBlocks.Scratch packed = new PackedBlocks.Scratch();
-        final ByteBuffer pages = ByteBuffer.allocateDirect(Sizes.PAYLOAD_BYTES_MAX);
+        final PageReader pages;
+
+        Scratch(PageReader pages) {
+            this.pages = pages;
+        }
     }
 
-    /** Verified contents of one layer as of one instant. Never throws for what lies on the disk. */
-    ReadResult read(Scratch scratch, PgId pg, BlockRange range) {
-        Reading reading = new Reading(scratch, pg, range, true);
-        reading.run();
-        return reading.firstBad < 0
-                ? new ReadResult.Ok(new Blocks(Payload.of(reading.data), reading.checksums))
-                : new ReadResult.Corrupt(range.chunk(), reading.firstBad, reading.reason);
+    /**
+     * Starts to read the verified contents of one layer as of one instant. The callback comes once,
+     * at the latest when the scratch's pages are drained, and must not throw.
+     */
+    void read(Scratch scratch, PgId pg, BlockRange range, Consumer<ReadResult> done) {
+        if (failure.isSet()) {
+            done.accept(failure.readResult());
+            return;
+        }
+        start(
+                scratch,
+                pg,
+                range,
+                true,
+                read -> {
+                    ReadResult result = failure.isSet() ? failure.readResult() : read.result();
+                    if (result instanceof ReadResult.Ok(Blocks blocks)) {
+                        defragmenter.onRead(pg, range, read.units(), blocks);
+                    }
+                    done.accept(result);
+                });
     }
 
     /** Checksums and damage as of one instant. Never throws for what lies on the disk. */
     Inspection inspect(Scratch scratch, PgId pg, BlockRange range) {
-        Reading reading = new Reading(scratch, pg, range, false);
-        reading.run();
-        return new Inspection(reading.checksums, reading.bad);
+        return verify(scratch, pg, range).inspection();
     }
 
     /**
@@ -93,12 +113,77 @@ final class ChunkReader {
      */
     long digest(Scratch scratch, PgId pg, ChunkId chunk) throws RocksDBException {
         int end = endOf(pg, chunk);
-        if (end == 0) {
-            return ChunkDigest.OF_ZEROS;
+        return end == 0
+                ? ChunkDigest.OF_ZEROS
+                : verify(scratch, pg, new BlockRange(chunk, 0, end)).digest();
+    }
+
+    private BlockRead verify(Scratch scratch, PgId pg, BlockRange range) {
+        BlockRead read = start(scratch, pg, range, false, _ -> {});
+        scratch.pages.drain();
+        return read;
+    }
+
+    private BlockRead start(
+            Scratch scratch, PgId pg, BlockRange range, boolean isKept, Consumer<BlockRead> done) {
+        int entered = payloads.enter();
+        BlockRead read =
+                new BlockRead(
+                        scratch,
+                        pg,
+                        range,
+                        isKept,
+                        complete -> {
+                            payloads.leave(entered);
+                            done.accept(complete);
+                        });
+        try {
+            List<Unit> units = index.find(pg, range);
+            if (hasPacked(units)) {
+                startWithPacked(read, pg, range);
+            } else {
+                read.readPages(units, cache);
+            }
+        } catch (RocksDBException | WireFormatException e) {
+            read.fail("the index cannot be read: " + e.getMessage());
+        } catch (RuntimeException | Error e) {
+            failure.set("reading " + range + " failed: " + e, e);
+            read.fail("the device has failed");
         }
-        Reading reading = new Reading(scratch, pg, new BlockRange(chunk, 0, end), false);
-        reading.run();
-        return reading.digest();
+        read.release();
+        return read;
+    }
+
+    private static boolean hasPacked(List<Unit> units) {
+        for (Unit unit : units) {
+            if (unit.hasPacked()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void startWithPacked(BlockRead read, PgId pg, BlockRange range)
+            throws RocksDBException {
+        List<Unit> units;
+        PackedBlocks.View view;
+        gate.lock(); // the units and RocksDB agree on compressed blocks now
+        try {
+            units = index.find(pg, range);
+            view = packed.new View();
+        } finally {
+            gate.unlock();
+        }
+        try (view) {
+            read.readPages(units, cache);
+            read.readPacked(view);
+        }
+    }
+
+    /** Returns when no commit is half visible. */
+    void awaitCommit() {
+        gate.lock();
+        gate.unlock();
     }
 
     /** A block after all that the chunk has. */
@@ -121,192 +206,6 @@ final class ChunkReader {
                         && Arrays.equals(
                                 unnamed.get(), 0, Keys.CHUNK_BYTES, first, 0, Keys.CHUNK_BYTES);
         return hasUnnamed ? BLOCKS_MAX : end;
-    }
-
-    /** One read on its way: gathers blocks and the first problem. */
-    private final class Reading implements PackedBlocks.Found {
-        private final Scratch scratch;
-        private final PgId pg;
-        private final BlockRange range;
-        private final boolean isKept;
-
-        /** All blocks, or one after the other if they are only looked at. */
-        private final byte[] data;
-
-        private final int[] checksums;
-        private final BitSet present = new BitSet();
-        private final BitSet bad = new BitSet();
-        private int firstBad = -1;
-        private String reason = "";
-
-        Reading(Scratch scratch, PgId pg, BlockRange range, boolean isKept) {
-            this.scratch = scratch;
-            this.pg = pg;
-            this.range = range;
-            this.isKept = isKept;
-            this.data = new byte[(isKept ? range.count() : 1) * Sizes.BLOCK_BYTES];
-            this.checksums = new int[range.count()];
-            if (range.chunk().isOfFirstLayer()) {
-                Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
-            } // else they are Blocks.ABSENT
-        }
-
-        void run() {
-            int entered = payloads.enter();
-            try {
-                List<Unit> units = index.find(pg, range);
-                if (units.stream().anyMatch(Unit::hasPacked)) {
-                    runWithPacked();
-                } else {
-                    read(units, null);
-                }
-            } catch (RocksDBException | io.ashlar.common.WireFormatException e) {
-                for (int i = 0; i < range.count(); i++) {
-                    bad(i, "the index cannot be read: " + e.getMessage());
-                }
-            } finally {
-                payloads.leave(entered);
-            }
-        }
-
-        private void runWithPacked() throws RocksDBException {
-            List<Unit> units;
-            PackedBlocks.View view;
-            gate.lock(); // what is shown and what RocksDB has are the same now
-            try {
-                units = index.find(pg, range);
-                view = packed.new View();
-            } finally {
-                gate.unlock();
-            }
-            try (view) {
-                read(units, view);
-            }
-        }
-
-        private void read(List<Unit> units, PackedBlocks.@Nullable View view) {
-            List<Integer> packedBlocks = new ArrayList<>();
-            int i = 0;
-            while (i < range.count()) {
-                int place = place(units, i);
-                if (Unit.isPage(place)) {
-                    int count = 1;
-                    while (i + count < range.count()
-                            && count < SLOTS
-                            && place(units, i + count) == place + count
-                            && Unit.isPage(place + count)) {
-                        count++;
-                    }
-                    readPages(units, i, place, count);
-                    i += count;
-                    continue;
-                }
-                switch (place) {
-                    case Unit.ZEROS -> accept(i, Crc32c.OF_ZERO_BLOCK);
-                    case Unit.LOST ->
-                            bad(i, "lost: no replica had it intact when it was copied here");
-                    case Unit.PACKED -> packedBlocks.add(range.first() + i);
-                    default -> {
-                        // absent: as it was made
-                    }
-                }
-                i++;
-            }
-            for (int from = 0; view != null && from < packedBlocks.size(); from += SLOTS) {
-                int to = Math.min(from + SLOTS, packedBlocks.size());
-                int[] blocks =
-                        packedBlocks.subList(from, to).stream()
-                                .mapToInt(Integer::intValue)
-                                .toArray();
-                view.read(scratch.packed, pg, range.chunk(), blocks, this);
-            }
-            for (int block : packedBlocks) {
-                int at = block - range.first();
-                if (!present.get(at) && !bad.get(at)) {
-                    bad(at, "its record is missing");
-                }
-            }
-        }
-
-        private Unit unit(List<Unit> units, int i) {
-            int first = range.first() / Unit.BLOCKS;
-            return units.get((range.first() + i) / Unit.BLOCKS - first);
-        }
-
-        private int place(List<Unit> units, int i) {
-            return unit(units, i).place((range.first() + i) % Unit.BLOCKS);
-        }
-
-        private int dataAt(int i) {
-            return isKept ? i * Sizes.BLOCK_BYTES : 0;
-        }
-
-        private void accept(int i, int checksum) {
-            checksums[i] = checksum;
-            present.set(i);
-        }
-
-        private void readPages(List<Unit> units, int from, int page, int count) {
-            ByteBuffer pages = scratch.pages.clear().limit(count * Sizes.BLOCK_BYTES);
-            try {
-                payloads.read(page, pages);
-            } catch (IOException e) {
-                if (count > 1) { // which one is it?
-                    for (int i = 0; i < count; i++) {
-                        readPages(units, from + i, page + i, 1);
-                    }
-                    return;
-                }
-                bad(from, "the disk does not give it: " + e.getMessage());
-                return;
-            }
-            pages.flip();
-            for (int i = from; i < from + count; i++) {
-                int checksum = unit(units, i).checksum((range.first() + i) % Unit.BLOCKS);
-                accept(i, checksum);
-                pages.get(data, dataAt(i), Sizes.BLOCK_BYTES);
-                if (Crc32c.of(data, dataAt(i), Sizes.BLOCK_BYTES) != checksum) {
-                    bad(i, "data does not match its checksum");
-                }
-            }
-        }
-
-        @Override
-        public void block(int block, BlockRecord found, int valueBytes) {
-            int i = block - range.first();
-            found.copyData(valueBytes, data, dataAt(i));
-            accept(i, found.blockChecksum());
-            String problem = found.problem(valueBytes, data, dataAt(i));
-            if (!problem.isEmpty()) {
-                bad(i, problem);
-            }
-        }
-
-        @Override
-        public void damaged(int block, String problem) {
-            bad(block - range.first(), problem);
-        }
-
-        private void bad(int i, String problem) {
-            bad.set(i);
-            if (firstBad < 0 || range.first() + i < firstBad) {
-                firstBad = range.first() + i;
-                reason = problem;
-            }
-        }
-
-        /** What these blocks add to the digest of their chunk. */
-        long digest() {
-            long digest = ChunkDigest.OF_ZEROS;
-            for (int i = 0; i < range.count(); i++) {
-                if (bad.get(i)) {
-                    digest += ChunkDigest.ofBlock(range.first() + i, ~checksums[i]) ^ BAD_BLOCK;
-                } else if (present.get(i)) {
-                    digest += ChunkDigest.ofBlock(range.first() + i, checksums[i]);
-                }
-            }
-            return digest;
-        }
     }
 
     /** Chunks that have any block, in order. */

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.common.Payload;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.BlockRange;
@@ -92,6 +93,7 @@ final class ChunkWriter {
         byte[] data = blocks.data().array();
         // Compressed blocks go through the journal; the rest of a very large write goes to pages.
         int batchBytesMax = payloads.recordBytesMax() / 4 * 3;
+        boolean isLarge = !isCompressed && range.count() >= PayloadStore.RUN_BLOCKS;
         change(
                 pg,
                 range,
@@ -108,7 +110,10 @@ final class ChunkWriter {
                             && packed.put(batch, pg, chunk, block, data, offset, checksum)) {
                         set(batch, pg, chunk, unit, slot, block, Unit.PACKED, checksum);
                     } else {
-                        int page = payloads.write(data, offset, checksum);
+                        int page =
+                                isLarge
+                                        ? payloads.writeInRun(data, offset, checksum)
+                                        : payloads.write(data, offset, checksum);
                         set(batch, pg, chunk, unit, slot, block, page, checksum);
                     }
                 });
@@ -193,6 +198,36 @@ final class ChunkWriter {
             int checksum = place == Unit.ABSENT ? Blocks.ABSENT : block.checksum();
             set(batch, key.pg(), key.chunk(), unit, slot, block.number(), place, checksum);
         }
+    }
+
+    /**
+     * Writes a unit's blocks to adjacent pages, unless the unit has changed since they were read.
+     * Units are immutable, so the same object means the same contents.
+     *
+     * @return false if there are no such free pages
+     */
+    @SuppressWarnings("ReferenceEquality") // equal pages may have been reused for other contents
+    boolean rewrite(Batch batch, Defragmenter.Move move) throws RocksDBException, IOException {
+        BlockIndex.Key key = move.key();
+        if (index.current(key) != move.unit()) {
+            return true;
+        }
+        if (!payloads.hasRun()) {
+            return false;
+        }
+        Payload data = move.blocks().data();
+        change(
+                key.pg(),
+                new BlockRange(key.chunk(), key.unit() * Unit.BLOCKS, Unit.BLOCKS),
+                (unit, slot, block) -> {
+                    if (Unit.isPage(unit.place(slot))) {
+                        int checksum = move.unit().checksum(slot);
+                        int offset = data.offset() + slot * PayloadStore.BLOCK_BYTES;
+                        int page = payloads.writeInRun(data.array(), offset, checksum);
+                        set(batch, key.pg(), key.chunk(), unit, slot, block, page, checksum);
+                    }
+                });
+        return true;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import java.util.ArrayList;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.chunkstore.queue.RequestQueue;
@@ -16,6 +17,9 @@ import java.util.function.LongUnaryOperator;
  * queue is a broken invariant and not a state to be waited out.
  */
 final class DeviceQueue {
+    /** A batch of reads ends with the request that reaches this size. */
+    private static final long READ_BATCH_BYTES = 512 << 10;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final RequestQueue<PendingRead, PendingWrite> requests;
     private final Clock clock;
@@ -29,6 +33,7 @@ final class DeviceQueue {
         final long bytesMax;
         final Condition changed = lock.newCondition();
         boolean isClosed;
+        boolean isWaking;
         int waiting;
         long bytes;
         long taken;
@@ -57,14 +62,20 @@ final class DeviceQueue {
             noteWaits(now);
             waiting++;
             bytes += request.bytes();
-            changed.signal();
+            wake();
+        }
+
+        /** Wakes one thread at a time: it takes a batch, and wakes the next if requests remain. */
+        void wake() {
+            if (!isWaking && lock.hasWaiters(changed)) {
+                isWaking = true;
+                changed.signal();
+            }
         }
 
         private void remove(List<? extends Request> gone, long now) {
             noteWaits(now);
-            for (Request request : gone) {
-                bytes -= request.bytes();
-            }
+            bytes -= bytesOf(gone);
             waiting -= gone.size();
             taken += gone.size();
             submissions++;
@@ -90,6 +101,7 @@ final class DeviceQueue {
                 } else {
                     sleep(left);
                 }
+                isWaking = false;
             }
         }
 
@@ -149,24 +161,57 @@ final class DeviceQueue {
     }
 
     /**
-     * Waits for reads that go to the disk as one. None when the device is closed.
+     * Waits for a batch of reads. Each element holds adjacent reads, which go to the disk as one.
+     * Only the last can be one that is not {@link PendingRead#isBatched}. Empty when the device is
+     * closed.
      *
-     * @param next what it gave last, which has been read; then the next
+     * @param batch what it gave last, which has been read; then the next
      */
-    void nextReads(List<PendingRead> next) {
+    void nextReads(List<List<PendingRead>> batch, int countMax) {
         lock.lock();
         try {
-            if (!next.isEmpty()) {
-                next.clear();
+            for (int i = 0; i < batch.size(); i++) {
                 requests.onRead();
-                if (writes.waiting > 0 && requests.isIdleOfReads()) {
-                    writes.changed.signal();
-                }
             }
-            reads.await(next, now -> requests.takeReads(next, now));
+            if (!batch.isEmpty() && writes.waiting > 0 && requests.isIdleOfReads()) {
+                writes.changed.signal();
+            }
+            batch.clear();
+            List<PendingRead> first = new ArrayList<>(1);
+            reads.await(first, now -> requests.takeReads(first, now));
+            if (!first.isEmpty()) {
+                batch.add(first);
+                takeMoreReads(batch, countMax, reads.bytes + bytesOf(first));
+            }
+            if (reads.waiting > 0) {
+                reads.wake();
+            }
         } finally {
             lock.unlock();
         }
+    }
+
+    private void takeMoreReads(List<List<PendingRead>> batch, int countMax, long waitingBytes) {
+        long now = clock.nanos();
+        while (reads.waiting > 0
+                && batch.size() < countMax
+                && waitingBytes - reads.bytes < READ_BATCH_BYTES
+                && batch.getLast().getFirst().isBatched()) {
+            List<PendingRead> next = new ArrayList<>(1);
+            if (requests.takeReads(next, now) != 0) {
+                return;
+            }
+            reads.remove(next, now);
+            batch.add(next);
+        }
+    }
+
+    private static long bytesOf(List<? extends Request> requests) {
+        long bytes = 0;
+        for (Request request : requests) {
+            bytes += request.bytes();
+        }
+        return bytes;
     }
 
     /**
@@ -180,7 +225,7 @@ final class DeviceQueue {
         try {
             requests.onWritten(clock.nanos());
             if (reads.waiting > 0) {
-                reads.changed.signalAll();
+                reads.wake();
             }
             writes.await(next, now -> requests.takeWrites(next, now));
         } finally {

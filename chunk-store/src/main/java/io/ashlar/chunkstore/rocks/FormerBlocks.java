@@ -88,7 +88,21 @@ final class FormerBlocks {
      *
      * @param after how far it has come then
      */
-    record Piece(List<BlockIndex.Key> units, Progress after) {}
+    record Piece(List<BlockIndex.Key> units, Progress after) implements PendingWrite.Maintenance {
+        @Override
+        public int blocks() {
+            return units.size() * Unit.BLOCKS;
+        }
+
+        @Override
+        public void addTo(Batch batch, ChunkWriter chunks, RocksStore store)
+                throws RocksDBException, IOException {
+            for (BlockIndex.Key unit : units) {
+                chunks.moveFormer(batch, unit);
+            }
+            note(batch, store.defaultFamily(), after);
+        }
+    }
 
     interface End {
         /** Notes on stable storage that there is nothing left to do. */

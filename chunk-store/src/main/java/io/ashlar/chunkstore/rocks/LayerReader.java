@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import java.util.function.Consumer;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.ReadResult;
@@ -29,49 +30,107 @@ final class LayerReader {
 
     private final ChunkReader chunks;
     private final Covers covers;
+    private final Failure failure;
 
-    LayerReader(ChunkReader chunks, Covers covers) {
+    LayerReader(ChunkReader chunks, Covers covers, Failure failure) {
+        this.failure = failure;
         this.chunks = chunks;
         this.covers = covers;
     }
 
     /**
-     * See {@link io.ashlar.chunkstore.ChunkDevice#readLayers}. What a map names may be trimmed
-     * before it is read; then the map does not name it any more.
-     *
-     * @throws IllegalStateException if blocks are missing that their maps go on naming
+     * Starts {@link io.ashlar.chunkstore.ChunkDevice#readLayers}; the callback is as for {@link
+     * ChunkReader#read}. What a map names may be trimmed before it is read; then the map does not
+     * name it any more, and the read is repeated.
      */
-    ReadResult read(ChunkReader.Scratch scratch, PgId pg, List<LayerSpan> layers, BlockRange range)
-            throws RocksDBException {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            ReadResult result = readOnce(scratch, pg, layers, range);
-            if (result != null) {
-                return result;
-            }
-        }
-        throw new IllegalStateException(range + " lacks blocks that its layers' maps name");
+    void read(
+            ChunkReader.Scratch scratch,
+            PgId pg,
+            List<LayerSpan> layers,
+            BlockRange range,
+            Consumer<ReadResult> done) {
+        new LayeredRead(scratch, pg, layers, range, done).attempt();
     }
 
-    /** Null if something was trimmed meanwhile. */
-    private @Nullable ReadResult readOnce(
-            ChunkReader.Scratch scratch, PgId pg, List<LayerSpan> layers, BlockRange range)
-            throws RocksDBException {
-        byte[] data = new byte[range.count() * Sizes.BLOCK_BYTES];
-        int[] checksums = new int[range.count()];
-        Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
-        for (BlockRange part : find(pg, layers, range)) {
-            ReadResult result = chunks.read(scratch, pg, part);
-            if (!(result instanceof ReadResult.Ok(Blocks found))) {
-                return result;
-            }
-            if (found.hasAbsent()) {
-                return null;
-            }
-            int at = part.first() - range.first();
-            found.data().copyTo(0, data, at * Sizes.BLOCK_BYTES, found.data().length());
-            System.arraycopy(found.checksums(), 0, checksums, at, part.count());
+    private final class LayeredRead {
+        private final ChunkReader.Scratch scratch;
+        private final PgId pg;
+        private final List<LayerSpan> layers;
+        private final BlockRange range;
+        private final Consumer<ReadResult> done;
+        private int attempts;
+
+        LayeredRead(
+                ChunkReader.Scratch scratch,
+                PgId pg,
+                List<LayerSpan> layers,
+                BlockRange range,
+                Consumer<ReadResult> done) {
+            this.scratch = scratch;
+            this.pg = pg;
+            this.layers = layers;
+            this.range = range;
+            this.done = done;
         }
-        return new ReadResult.Ok(new Blocks(Payload.of(data), checksums));
+
+        void attempt() {
+            List<BlockRange> parts = List.of();
+            try {
+                if (attempts++ == ATTEMPTS_MAX) {
+                    throw new IllegalStateException("blocks are missing that layers' maps name");
+                }
+                parts = find(pg, layers, range);
+            } catch (RocksDBException | RuntimeException | Error e) {
+                failure.set("reading " + range + " failed: " + e, e);
+            }
+            if (failure.isSet()) {
+                done.accept(failure.readResult());
+            } else {
+                readParts(parts);
+            }
+        }
+
+        private void readParts(List<BlockRange> parts) {
+            ReadResult[] results = new ReadResult[parts.size()];
+            int[] left = {parts.size()};
+            if (parts.isEmpty()) {
+                merge(parts, results);
+            }
+            for (int i = 0; i < parts.size(); i++) {
+                int part = i;
+                chunks.read(
+                        scratch,
+                        pg,
+                        parts.get(part),
+                        result -> {
+                            results[part] = result;
+                            if (--left[0] == 0) {
+                                merge(parts, results);
+                            }
+                        });
+            }
+        }
+
+        private void merge(List<BlockRange> parts, ReadResult[] results) {
+            byte[] data = new byte[range.count() * Sizes.BLOCK_BYTES];
+            int[] checksums = new int[range.count()];
+            Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
+            for (int i = 0; i < results.length; i++) {
+                if (!(results[i] instanceof ReadResult.Ok(Blocks found))) {
+                    done.accept(results[i]);
+                    return;
+                }
+                if (found.hasAbsent()) {
+                    chunks.awaitCommit();
+                    attempt();
+                    return;
+                }
+                int at = parts.get(i).first() - range.first();
+                found.data().copyTo(0, data, at * Sizes.BLOCK_BYTES, found.data().length());
+                System.arraycopy(found.checksums(), 0, checksums, at, found.count());
+            }
+            done.accept(new ReadResult.Ok(new Blocks(Payload.of(data), checksums)));
+        }
     }
 
     private List<BlockRange> find(PgId pg, List<LayerSpan> layers, BlockRange range)

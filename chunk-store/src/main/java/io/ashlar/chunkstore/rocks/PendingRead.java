@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param range blocks of one layer, if it asks for their contents and nothing else
  * @param bytes that its answer takes
+ * @param isBatched whether its task only queues page reads, so that others can be queued beside it
  * @param task reads, and answers the caller whatever happens
  * @param answer tells the caller what was read together with others; only with a {@code range}
  */
@@ -21,6 +22,7 @@ record PendingRead(
         @Nullable PgId group,
         @Nullable BlockRange range,
         int bytes,
+        boolean isBatched,
         Task task,
         Consumer<ReadResult> answer)
         implements Request {
@@ -30,6 +32,11 @@ record PendingRead(
 
     /** One that goes alone. */
     static PendingRead alone(@Nullable VolumeId volume, int bytes, Task task) {
-        return new PendingRead(volume, null, null, bytes, task, _ -> {});
+        return new PendingRead(volume, null, null, bytes, false, task, _ -> {});
+    }
+
+    /** One that is batched with others, but not merged with adjacent ones. */
+    static PendingRead batched(VolumeId volume, int bytes, Task task) {
+        return new PendingRead(volume, null, null, bytes, true, task, _ -> {});
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.chunkstore.rocks;
 
+import java.io.IOException;
+import org.rocksdb.RocksDBException;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.StoreOp;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes about what it adds to the disk
  * @param blocks that it has contents for
  * @param frees it adds no contents: such batches are accepted on a full device
- * @param piece what is to be moved, if it is that; then there are no ops
+ * @param maintenance if it is that; then there are no ops
  * @param cached whether it may be told to be done before it is on stable storage
  */
 record PendingWrite(
@@ -30,11 +32,21 @@ record PendingWrite(
         int bytes,
         int blocks,
         boolean frees,
-        FormerBlocks.@Nullable Piece piece,
+        @Nullable Maintenance maintenance,
         boolean cached,
         Executor executor,
         Consumer<WriteResult> done)
         implements Request {
+    /** Moves blocks within the device, in a commit of its own. */
+    interface Maintenance {
+        /** The most that it writes. */
+        int blocks();
+
+        /** On the write thread. */
+        void addTo(Batch batch, ChunkWriter chunks, RocksStore store)
+                throws RocksDBException, IOException;
+    }
+
     /** Has the write thread look at what others have done. */
     static final PendingWrite NOTHING =
             new PendingWrite(List.of(), 0, 0, true, null, true, Runnable::run, _ -> {});
@@ -84,14 +96,14 @@ record PendingWrite(
         return new PendingWrite(copy, (int) bytes, blocks, frees, null, cached, executor, done);
     }
 
-    static PendingWrite of(FormerBlocks.Piece piece, boolean cached, Consumer<WriteResult> done) {
-        int blocks = piece.units().size() * Unit.BLOCKS;
+    static PendingWrite of(Maintenance maintenance, boolean cached, Consumer<WriteResult> done) {
+        int blocks = maintenance.blocks();
         return new PendingWrite(
                 List.of(),
                 blocks * Sizes.BLOCK_BYTES,
                 blocks,
                 false,
-                piece,
+                maintenance,
                 cached,
                 Runnable::run,
                 done);
@@ -204,7 +216,7 @@ record PendingWrite(
 
     /** An upper bound of what it adds to a journal record, apart from compressed blocks. */
     long indexBytesMax() {
-        long total = piece == null ? 0 : OP_BYTES + indexBytesMax(blocks);
+        long total = maintenance == null ? 0 : OP_BYTES + indexBytesMax(blocks);
         for (StoreOp op : ops) {
             total += OP_BYTES;
             total +=
@@ -240,7 +252,7 @@ record PendingWrite(
 
     /** Whether nothing else is to be in its commit. */
     boolean isAlone() {
-        return piece != null || drops();
+        return maintenance != null || drops();
     }
 
     /** Whether it adds to the group's log. */

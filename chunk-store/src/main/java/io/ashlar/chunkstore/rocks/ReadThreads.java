@@ -1,48 +1,105 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.journal.DiskFile;
+import io.ashlar.chunkstore.journal.PageReader;
+import io.ashlar.common.BlockRange;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads that read from a device, each with a scratch of its own. */
+/**
+ * The threads that read from a device. Each takes a batch of requests, and has all their extents at
+ * the disk at the same time ({@link PageReader}).
+ */
 final class ReadThreads {
     private static final Logger LOG = LoggerFactory.getLogger(ReadThreads.class);
 
-    /** Reads blocks that follow each other at once, and answers each of those who asked. */
-    interface Together {
-        void run(ChunkReader.Scratch scratch, List<PendingRead> reads);
-    }
+    /** Requests that a thread takes at a time, with io_uring. */
+    private static final int BATCH_MAX = 64;
+
+    /** Without io_uring only threads give a queue depth, so there are more of them. */
+    private static final int BLOCKING_THREADS_FACTOR = 4;
 
     private final DeviceQueue queue;
-    private final Together together;
+    private final ChunkReader chunks;
     private final Failure failure;
     private final List<Thread> threads = new ArrayList<>();
 
-    ReadThreads(String name, int count, DeviceQueue queue, Together together, Failure failure) {
+    /**
+     * @param isSeekBound whether the disk is an HDD, where a deep queue would delay writes for long
+     */
+    ReadThreads(
+            DeviceConfig config,
+            DiskFile file,
+            boolean isSeekBound,
+            DeviceQueue queue,
+            ChunkReader chunks,
+            Failure failure) {
         this.queue = queue;
-        this.together = together;
+        this.chunks = chunks;
         this.failure = failure;
+        boolean hasIoUring = PageReader.isIoUringAvailable();
+        int count =
+                config.readerThreads() * (hasIoUring || isSeekBound ? 1 : BLOCKING_THREADS_FACTOR);
+        int batchMax = hasIoUring && !isSeekBound ? BATCH_MAX : 1;
         for (int i = 0; i < count; i++) {
-            threads.add(Thread.ofPlatform().name(name + "-" + i).start(this::run));
+            threads.add(
+                    Thread.ofPlatform()
+                            .name("read-" + config.directory().getFileName() + "-" + i)
+                            .start(() -> run(file, hasIoUring, batchMax)));
         }
     }
 
-    private void run() {
-        ChunkReader.Scratch scratch = new ChunkReader.Scratch();
-        List<PendingRead> next = new ArrayList<>();
-        while (true) {
-            queue.nextReads(next);
-            if (next.isEmpty()) {
-                break;
-            }
-            if (next.size() == 1) {
-                answer(() -> next.getFirst().task().run(scratch));
-            } else {
-                together.run(scratch, next);
+    private void run(DiskFile file, boolean hasIoUring, int batchMax) {
+        try (PageReader pages = new PageReader(file, hasIoUring)) {
+            ChunkReader.Scratch scratch = new ChunkReader.Scratch(pages);
+            List<List<PendingRead>> batch = new ArrayList<>();
+            while (true) {
+                queue.nextReads(batch, batchMax);
+                if (batch.isEmpty()) {
+                    return;
+                }
+                for (List<PendingRead> adjacent : batch) {
+                    if (!adjacent.getFirst().isBatched()) {
+                        answer(pages::drain);
+                    }
+                    answer(() -> start(scratch, adjacent));
+                }
+                answer(pages::drain);
             }
         }
+    }
+
+    /** One read for adjacent requests, or one for each if any block is bad. */
+    private void start(ChunkReader.Scratch scratch, List<PendingRead> reads) {
+        if (reads.size() == 1) {
+            reads.getFirst().task().run(scratch);
+            return;
+        }
+        BlockRange first = Objects.requireNonNull(reads.getFirst().range());
+        BlockRange last = Objects.requireNonNull(reads.getLast().range());
+        BlockRange all = new BlockRange(first.chunk(), first.first(), last.end() - first.first());
+        chunks.read(
+                scratch,
+                Objects.requireNonNull(reads.getFirst().group()),
+                all,
+                result -> {
+                    for (PendingRead read : reads) {
+                        if (result instanceof ReadResult.Ok(Blocks blocks)) {
+                            BlockRange range = Objects.requireNonNull(read.range());
+                            Blocks part = blocks.part(range.first() - all.first(), range.count());
+                            read.answer().accept(new ReadResult.Ok(part));
+                        } else {
+                            read.task().run(scratch);
+                        }
+                    }
+                });
     }
 
     /** Runs what ends with a callback. */

@@ -122,7 +122,7 @@ public final class RocksDevice implements ChunkDevice {
                         file,
                         pages,
                         WalCheck.tag(id),
-                        gauge::mayGrow,
+                        gauge,
                         batch -> {
                             try {
                                 store.apply(batch);
@@ -149,26 +149,31 @@ public final class RocksDevice implements ChunkDevice {
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
         BlockIndex index = new BlockIndex(db, places, readOptions, packed, unitsMax(), config.clock());
         IndexGate gate = new IndexGate(payloads);
-        this.chunks = new ChunkReader(db, places, readOptions, payloads, index, packed, gate);
         this.records = new GroupRecords(db, store.logFamily(), store.stateFamily(), readOptions);
+        boolean isReadsFirst = isReadsFirst(config, file);
         this.queue =
                 new DeviceQueue(
                         directory.toString(),
-                        order(config, file),
+                        order(isReadsFirst),
                         config.pendingMax(),
                         config.pendingBytesMax(),
                         config.clock());
         this.prefetch = new IndexPrefetch(index, queue);
         this.backlog = new IndexBacklog("index-" + directory.getFileName(), store, index, failure);
         Covers covers = new Covers(db, store.stateFamily(), readOptions, backlog);
-        this.layerReader = new LayerReader(chunks, covers);
-        this.readThreads =
-                new ReadThreads(
-                        "read-" + directory.getFileName(),
-                        config.readerThreads(),
-                        queue,
-                        this::readTogether,
+        this.chunks =
+                new ChunkReader(
+                        db,
+                        places,
+                        readOptions,
+                        payloads,
+                        index,
+                        packed,
+                        gate,
+                        new Defragmenter(queue, gauge, config.clock()),
                         failure);
+        this.layerReader = new LayerReader(chunks, covers, failure);
+        this.readThreads = new ReadThreads(config, file, isReadsFirst, queue, chunks, failure);
         this.dropped = new DroppedGroups(db, places, readOptions, payloads, sizes);
         this.keeper =
                 new SpaceKeeper(
@@ -234,8 +239,7 @@ public final class RocksDevice implements ChunkDevice {
                         : null;
     }
 
-    private static RequestQueue<PendingRead, PendingWrite> order(DeviceConfig config, DiskFile file)
-            throws IOException {
+    private static boolean isReadsFirst(DeviceConfig config, DiskFile file) throws IOException {
         int written = (int) (config.journalBytes() / Sizes.BLOCK_BYTES);
         boolean isReadsFirst =
                 switch (config.queue()) {
@@ -248,6 +252,10 @@ public final class RocksDevice implements ChunkDevice {
                 "requests of {} go to the disk {}",
                 config.directory(),
                 isReadsFirst ? "by deadlines, reads before writes" : "as they come");
+        return isReadsFirst;
+    }
+
+    private static RequestQueue<PendingRead, PendingWrite> order(boolean isReadsFirst) {
         return isReadsFirst
                 ? RequestQueue.readsFirst(READ_HELD_NANOS_MAX, WRITE_HELD_NANOS_MAX)
                 : RequestQueue.asTheyCome();
@@ -480,7 +488,7 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public void read(PgId pg, BlockRange range, Executor executor, Consumer<ReadResult> done) {
         PendingWrite.checkRange(range);
-        Consumer<ReadResult> answer = result -> executor.execute(() -> done.accept(result));
+        Consumer<ReadResult> answer = answer(executor, done);
         boolean taken =
                 queue.offer(
                         new PendingRead(
@@ -488,33 +496,11 @@ public final class RocksDevice implements ChunkDevice {
                                 pg,
                                 range,
                                 range.count() * Sizes.BLOCK_BYTES,
-                                scratch -> answer.accept(readNow(scratch, pg, range)),
+                                true,
+                                scratch -> chunks.read(scratch, pg, range, answer),
                                 answer));
         if (!taken) {
-            answer.accept(failure.readResult());
-        }
-    }
-
-    private ReadResult readNow(ChunkReader.Scratch scratch, PgId pg, BlockRange range) {
-        return readNow(scratch, range, _ -> chunks.read(scratch, pg, range));
-    }
-
-    /** One read of the disk for blocks that follow each other, or one for each if any is bad. */
-    private void readTogether(ChunkReader.Scratch scratch, List<PendingRead> reads) {
-        BlockRange first = Objects.requireNonNull(reads.getFirst().range());
-        BlockRange last = Objects.requireNonNull(reads.getLast().range());
-        BlockRange all = new BlockRange(first.chunk(), first.first(), last.end() - first.first());
-        ReadResult result = readNow(scratch, Objects.requireNonNull(reads.getFirst().group()), all);
-        int at = 0;
-        for (PendingRead read : reads) {
-            if (result instanceof ReadResult.Ok(Blocks blocks)) {
-                int count = Objects.requireNonNull(read.range()).count();
-                Blocks part = blocks.part(at, count);
-                readThreads.answer(() -> read.answer().accept(new ReadResult.Ok(part)));
-                at += count;
-            } else {
-                readThreads.answer(() -> read.task().run(scratch));
-            }
+            executor.execute(() -> done.accept(failure.readResult()));
         }
     }
 
@@ -525,39 +511,22 @@ public final class RocksDevice implements ChunkDevice {
             BlockRange range,
             Executor executor,
             Consumer<ReadResult> done) {
-        submitRead(range, executor, done, scratch -> layerReader.read(scratch, pg, layers, range));
-    }
-
-    private void submitRead(
-            BlockRange range,
-            Executor executor,
-            Consumer<ReadResult> done,
-            Question<ReadResult> question) {
         PendingWrite.checkRange(range);
+        Consumer<ReadResult> answer = answer(executor, done);
         boolean taken =
-                submit(
-                        range.chunk().volume(),
-                        range.count() * Sizes.BLOCK_BYTES,
-                        scratch -> {
-                            ReadResult result = readNow(scratch, range, question);
-                            executor.execute(() -> done.accept(result));
-                        });
+                queue.offer(
+                        PendingRead.batched(
+                                range.chunk().volume(),
+                                range.count() * Sizes.BLOCK_BYTES,
+                                scratch -> layerReader.read(scratch, pg, layers, range, answer)));
         if (!taken) {
             executor.execute(() -> done.accept(failure.readResult()));
         }
     }
 
-    private ReadResult readNow(
-            ChunkReader.Scratch scratch, BlockRange range, Question<ReadResult> question) {
-        if (failure.isSet()) {
-            return failure.readResult();
-        }
-        try {
-            return question.answer(scratch);
-        } catch (RocksDBException | RuntimeException | Error e) {
-            failure.set("reading " + range + " failed: " + e, e);
-            return failure.readResult();
-        }
+    /** A callback for a reader thread, which never throws. */
+    private Consumer<ReadResult> answer(Executor executor, Consumer<ReadResult> done) {
+        return result -> readThreads.answer(() -> executor.execute(() -> done.accept(result)));
     }
 
     @Override
@@ -631,7 +600,9 @@ public final class RocksDevice implements ChunkDevice {
                         failure.set("reading keys failed: " + e, e);
                         return;
                     }
-                    executor.execute(() -> done.accept(answer));
+                    if (!failure.isSet()) {
+                        executor.execute(() -> done.accept(answer));
+                    }
                 });
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * <p>The device is writable while both budgets have room. Queries are cheap: the measurement is
  * repeated when it is old or much was written since. Thread-safe.
  */
-final class SpaceGauge {
+final class SpaceGauge implements PayloadStore.Room {
     /**
      * The device reports that it is full this part of the reserve before it refuses writes, so that
      * primaries stop first and what is on its way to a backup is still accepted.
@@ -142,12 +142,19 @@ final class SpaceGauge {
     // ---- the payloads' budget
 
     /** Whether the payload file may grow by so much, and if so counts it in. */
-    synchronized boolean mayGrow(long bytes) {
+    @Override
+    public synchronized boolean isFor(long bytes) {
         if (isIndexStalled || bytes > growableBytes()) {
             return false;
         }
         grownSince += bytes;
         return true;
+    }
+
+    /** Whether the payload file can still grow by an eighth. */
+    @Override
+    public synchronized boolean isPlentiful() {
+        return growableBytes() > (measured.usage.payloadFile + grownSince) / SCARCE_PART;
     }
 
     /** What the payload file and the reserve file may still take from the file system. */

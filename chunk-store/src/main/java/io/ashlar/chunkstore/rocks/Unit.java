@@ -67,6 +67,19 @@ final class Unit {
         return true;
     }
 
+    /** In how many runs of adjacent pages its blocks are. */
+    int extents() {
+        int extents = 0;
+        int next = ABSENT;
+        for (int place : places) {
+            if (isPage(place)) {
+                extents += place == next ? 0 : 1;
+                next = place + 1;
+            }
+        }
+        return extents;
+    }
+
     /** Whether any block is packed. */
     boolean hasPacked() {
         for (int place : places) {

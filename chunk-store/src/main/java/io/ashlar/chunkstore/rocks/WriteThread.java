@@ -224,8 +224,8 @@ final class WriteThread implements Runnable {
 
     /** Adds the write and its result to the commit; false if it has to wait for the next one. */
     private boolean add(Batch batch, PendingWrite write) throws RocksDBException, IOException {
-        FormerBlocks.Piece piece = write.piece();
-        if (piece == null && write.ops().isEmpty()) {
+        PendingWrite.Maintenance maintenance = write.maintenance();
+        if (maintenance == null && write.ops().isEmpty()) {
             results.add(WriteResult.DURABLE);
             return true;
         }
@@ -238,12 +238,8 @@ final class WriteThread implements Runnable {
             results.add(WriteResult.OUT_OF_SPACE);
             return true;
         }
-        if (piece != null) {
-            backlog.apply();
-            for (BlockIndex.Key unit : piece.units()) {
-                chunks.moveFormer(batch, unit);
-            }
-            FormerBlocks.note(batch, store.defaultFamily(), piece.after());
+        if (maintenance != null) {
+            maintenance.addTo(batch, chunks, store);
         }
         for (StoreOp op : write.ops()) {
             add(batch, op, decision == Decision.ACCEPT_COMPRESSED);

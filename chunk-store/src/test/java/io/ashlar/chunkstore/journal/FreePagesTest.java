@@ -15,7 +15,8 @@ class FreePagesTest {
     private static final int REGIONS = 300;
 
     private final BitSet taken = new BitSet();
-    private final FreePages free = new FreePages(FIRST_PAGE, _ -> false);
+    private boolean isRoomPlentiful = true;
+    private final FreePages free = new FreePages(FIRST_PAGE, _ -> false, () -> isRoomPlentiful);
 
     private int freeIn(int region) {
         int first = region * REGION_PAGES;
@@ -23,7 +24,11 @@ class FreePagesTest {
     }
 
     private int take() throws IOException {
-        int page = (int) free.take() - FIRST_PAGE;
+        return note(free.take());
+    }
+
+    private int note(long allocated) {
+        int page = (int) allocated - FIRST_PAGE;
         if (taken.get(page)) {
             throw new AssertionError("page " + page + " is handed out twice");
         }
@@ -64,6 +69,51 @@ class FreePagesTest {
                     assertThat(freeIn(region) + 1).isGreaterThan(most - 32);
                     current = region;
                 }
+            }
+            assertThat(free.free()).isEqualTo(REGIONS * REGION_PAGES - taken.cardinality());
+        }
+    }
+
+    @Test
+    void largeWritesSkipHolesAndUseThemLast() throws IOException {
+        fill();
+        IntStream.range(0, REGION_PAGES / 2).forEach(i -> give(2 * i));
+        int run = 7 * REGION_PAGES + 100;
+        IntStream.range(run, run + 64).forEach(this::give);
+        for (int i = 0; i < 64; i++) {
+            assertThat(note(free.takeInRun())).isEqualTo(run + i);
+        }
+        assertThat(free.seekRun()).isFalse();
+        while (free.free() > 0) {
+            assertThat(note(free.takeInRun())).isLessThan(REGION_PAGES);
+        }
+    }
+
+    @Test
+    void smallWritesLeaveTheLastEmptyRegionsToLargeOnes() throws IOException {
+        fill();
+        isRoomPlentiful = false;
+        IntStream.range(0, REGION_PAGES).forEach(this::give);
+        IntStream.range(0, 100).forEach(i -> give(5 * REGION_PAGES + 3 * i));
+        for (int i = 0; i < 100; i++) {
+            assertThat(take() / REGION_PAGES).isEqualTo(5);
+        }
+        assertThat(take()).isZero();
+    }
+
+    @Test
+    void bothKindsOfWritesGetEachPageOnce() throws IOException {
+        RandomSource random = RandomSource.seeded(2);
+        fill();
+        for (int round = 0; round < 300; round++) {
+            isRoomPlentiful = random.nextInt(2) == 0;
+            for (int i = 0; i < 20; i++) {
+                int first = random.nextInt(4 * REGION_PAGES);
+                int count = random.nextInt(i == 0 ? 2 * REGION_PAGES : 40);
+                IntStream.range(first, first + count).forEach(this::give);
+            }
+            for (long left = random.nextInt((int) free.free() + 1); left > 0; left--) {
+                note(left / 20 % 2 == 0 ? free.take() : free.takeInRun());
             }
             assertThat(free.free()).isEqualTo(REGIONS * REGION_PAGES - taken.cardinality());
         }

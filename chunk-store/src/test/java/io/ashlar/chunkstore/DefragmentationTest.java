@@ -1,0 +1,99 @@
+package io.ashlar.chunkstore;
+
+import static io.ashlar.chunkstore.TestDevice.PG;
+import static io.ashlar.chunkstore.TestDevice.append;
+import static io.ashlar.chunkstore.TestDevice.blocks;
+import static io.ashlar.chunkstore.TestDevice.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.RandomSource;
+import io.ashlar.common.Sizes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A large read has fragmented blocks rewritten to adjacent pages, and that changes no contents. */
+class DefragmentationTest {
+    private static final int BLOCKS = 16;
+
+    @TempDir Path temporary;
+
+    private long sequence;
+
+    private Path directory() {
+        return temporary.resolve("device");
+    }
+
+    /** With a limit, so that the file system's other contents do not make space scarce. */
+    private DeviceConfig config() {
+        return TestDevice.config(directory()).withCapacityBytes(1L << 30);
+    }
+
+    private TestDevice formatted() {
+        RocksChunkDevice.format(config(), RandomSource.system());
+        return new TestDevice(config());
+    }
+
+    private void writeBackwards(TestDevice device, Blocks contents) {
+        for (int block = BLOCKS - 1; block >= 0; block--) {
+            device.writeCached(append(++sequence, range(block, 1), contents.part(block, 1)));
+        }
+    }
+
+    private boolean isContiguous(Blocks contents) throws IOException {
+        byte[] file = Files.readAllBytes(directory().resolve("blocks"));
+        byte[] run = contents.data().toByteArray();
+        for (int at = 0; at + run.length <= file.length; at += Sizes.BLOCK_BYTES) {
+            if (Arrays.equals(file, at, at + run.length, run, 0, run.length)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Test
+    void rewritesAFragmentedUnitOnce() throws IOException {
+        Blocks contents = blocks(BLOCKS, 1);
+        try (TestDevice device = formatted()) {
+            writeBackwards(device, contents);
+            device.readOk(range(0, BLOCKS - 1));
+            device.write(new StoreOp.Committed(PG, sequence));
+            assertThat(isContiguous(contents)).as("after a small read").isFalse();
+
+            assertThat(device.readOk(range(0, BLOCKS)).data()).isEqualTo(contents.data());
+        }
+        assertThat(isContiguous(contents)).isTrue();
+        try (TestDevice device = new TestDevice(config())) {
+            assertThat(device.readOk(range(0, BLOCKS)).data()).isEqualTo(contents.data());
+            assertThat(device.device.writes().waiting() + device.device.writes().requests())
+                    .isZero();
+        }
+    }
+
+    /** The rewrite carries the contents of its read, and must not undo a write that came since. */
+    @Test
+    void keepsWritesThatRaceWithIt() {
+        try (TestDevice device = formatted()) {
+            for (int round = 0; round < 300; round++) {
+                writeBackwards(device, blocks(BLOCKS, round));
+                CompletableFuture<ReadResult> read = new CompletableFuture<>();
+                device.device.read(PG, range(0, BLOCKS), Runnable::run, read::complete);
+                Blocks newer = blocks(1, 1000 + round);
+                CompletableFuture<WriteResult> write = new CompletableFuture<>();
+                device.device.writeCached(
+                        List.of(append(++sequence, range(3, 1), newer)),
+                        Runnable::run,
+                        write::complete);
+                assertThat(TestDevice.await(read)).isInstanceOf(ReadResult.Ok.class);
+                assertThat(TestDevice.await(write)).isEqualTo(WriteResult.DURABLE);
+                device.writeCached(new StoreOp.Committed(PG, sequence));
+                assertThat(device.readOk(range(3, 1)).data()).isEqualTo(newer.data());
+            }
+        }
+    }
+}
