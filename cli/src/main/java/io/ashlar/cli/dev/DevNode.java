@@ -136,6 +136,10 @@ final class DevNode {
             while (!data(device, generation).equals(lost)) {
                 generation++;
             }
+            Path replacement = Files.createDirectories(data(device, generation + 1));
+            for (String marker : replacementMarkers(lost)) {
+                Files.writeString(replacement.resolve(marker), "");
+            }
             try (Stream<Path> files = Files.walk(lost)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     if (!file.equals(lost)) {
@@ -143,7 +147,22 @@ final class DevNode {
                     }
                 }
             }
-            Files.createDirectories(data(device, generation + 1));
+        }
+    }
+
+    /** The files that tell a node that a directory is a new disk in place of this one. */
+    private static List<String> replacementMarkers(Path lost) throws IOException {
+        Path identity = lost.resolve("ashlar-device");
+        if (Files.exists(identity)) {
+            return Files.readAllLines(identity, StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.matches("device [-0-9a-f]+"))
+                    .map(line -> line.replace("device ", "replaces-"))
+                    .toList();
+        }
+        try (Stream<Path> files = Files.list(lost)) { // wiped before, and not started since
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("replaces-"))
+                    .toList();
         }
     }
 

@@ -81,6 +81,21 @@ class DevNodeTest {
                 .containsExactly(directory.resolve("node4/data-2"));
     }
 
+    /** Without the marker a wiped node takes its new directory for an unmounted disk, and exits. */
+    @Test
+    void aWipedNodeIsToldThatItsDiskWasReplaced() throws IOException {
+        DevNode node = new DevNode(SETTINGS, directory, 1);
+        node.prepare(false);
+        String id = "91c4a2f0-0000-4000-8000-000000000001";
+        Files.writeString(
+                directory.resolve("node1/data/ashlar-device"),
+                "ashlar-device 4\ncluster x\ndevice " + id + "\nnode 1\n");
+        node.wipe();
+        assertThat(directory.resolve("node1/data-2/replaces-" + id)).exists();
+        node.wipe();
+        assertThat(directory.resolve("node1/data-3/replaces-" + id)).exists();
+    }
+
     /** Protects who writes digits in another way: what programs read does not depend on that. */
     @Test
     void theConfigurationIsTheSameInEveryLanguage() throws IOException {
