@@ -173,7 +173,7 @@ public final class ConfigurationFile {
                         top.optionalSection(
                                 "pool", "placementGroups, replicas, inSyncMin, compression")),
                 log(file, top.optionalSection("log", "file and level"), metadataDirectory),
-                limits(top.optionalSection("limits", "sizes")),
+                limits(top.optionalSection("limits", "sizes"), dataDirectories.size()),
                 top.text(
                         "deviceQueue",
                         "auto, none or deadline",
@@ -249,17 +249,18 @@ public final class ConfigurationFile {
         return new NodeConfiguration.Log(logFile, level);
     }
 
-    private static NodeConfiguration.Limits limits(@Nullable Section section) {
+    private static NodeConfiguration.Limits limits(@Nullable Section section, int devices) {
+        long cacheBytes = IndexCache.defaultBytes(devices);
         if (section == null) {
             return new NodeConfiguration.Limits(
-                    Long.MAX_VALUE, 2L << 30, 64L << 20, 64L << 20, NEARLY_FULL_PERCENT);
+                    Long.MAX_VALUE, 2L << 30, 64L << 20, cacheBytes, NEARLY_FULL_PERCENT);
         }
         NodeConfiguration.Limits limits =
                 new NodeConfiguration.Limits(
                         size(section, "deviceBytes", 1L << 20, Long.MAX_VALUE),
                         size(section, "deviceReserveBytes", 16L << 20, 2L << 30),
                         size(section, "memtableBytes", 1L << 20, 64L << 20),
-                        size(section, "blockCacheBytes", 1L << 20, 64L << 20),
+                        size(section, "blockCacheBytes", 1L << 20, cacheBytes),
                         section.integer("deviceNearlyFullPercent", 1, 99, NEARLY_FULL_PERCENT));
         section.end();
         return limits;
