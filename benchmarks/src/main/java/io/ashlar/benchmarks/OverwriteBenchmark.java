@@ -1,12 +1,11 @@
 package io.ashlar.benchmarks;
 
-import java.util.List;
-import io.ashlar.common.Check;
 import com.sun.management.OperatingSystemMXBean;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.BootTimeClock;
+import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
@@ -14,6 +13,7 @@ import io.ashlar.common.Sizes;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;

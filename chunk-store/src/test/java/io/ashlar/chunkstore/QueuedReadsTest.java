@@ -1,6 +1,5 @@
 package io.ashlar.chunkstore;
 
-import java.util.Optional;
 import static io.ashlar.chunkstore.TestDevice.PG;
 import static io.ashlar.chunkstore.TestDevice.append;
 import static io.ashlar.chunkstore.TestDevice.await;
@@ -12,6 +11,7 @@ import io.ashlar.common.RandomSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.io.TempDir;

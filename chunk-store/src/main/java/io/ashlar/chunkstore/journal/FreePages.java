@@ -1,10 +1,10 @@
 package io.ashlar.chunkstore.journal;
 
-import java.util.function.BooleanSupplier;
 import io.ashlar.common.Check;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -237,7 +237,8 @@ final class FreePages {
 
     /** Takes a page for a large write; there is one. */
     long takeInRun() throws IOException {
-        if (large.page < REGION_PAGES && nextFree(regions[large.region], large.page) == large.page) {
+        if (large.page < REGION_PAGES
+                && nextFree(regions[large.region], large.page) == large.page) {
             return take(large);
         }
         if (--pagesUntilSearch > 0) {

@@ -48,6 +48,7 @@ public final class PageReader implements AutoCloseable {
     }
 
     private final DiskFile file;
+    private final Runnable afterCompletions;
     private final ArrayDeque<Extent> queued = new ArrayDeque<>();
 
     /** By the index of their first page in the buffer. */
@@ -62,8 +63,10 @@ public final class PageReader implements AutoCloseable {
 
     /**
      * @param usesIoUring false to read with {@code pread} only
+     * @param afterCompletions runs whenever some extents have completed, before it waits for more
      */
-    public PageReader(DiskFile file, boolean usesIoUring) {
+    public PageReader(DiskFile file, boolean usesIoUring, Runnable afterCompletions) {
+        this.afterCompletions = afterCompletions;
         this.file = file;
         try {
             ring = usesIoUring ? new IoRing(PAGES_MAX) : null;
@@ -98,6 +101,7 @@ public final class PageReader implements AutoCloseable {
             IoRing current = ring;
             if (current == null) {
                 readBlocking(queued.remove(), 0);
+                afterCompletions.run();
                 continue;
             }
             try {
@@ -127,6 +131,7 @@ public final class PageReader implements AutoCloseable {
         }
         while (inFlightCount > 0) {
             current.submitAndWait(1, this::onCompletion);
+            afterCompletions.run();
         }
     }
 

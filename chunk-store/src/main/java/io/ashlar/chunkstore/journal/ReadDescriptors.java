@@ -34,7 +34,11 @@ record ReadDescriptors(int buffered, int direct) implements AutoCloseable {
             int error =
                     (int)
                             FADVISE.invokeExact(
-                                    arena.allocate(Libc.STATE), buffered, 0L, 0L, POSIX_FADV_RANDOM);
+                                    arena.allocate(Libc.STATE),
+                                    buffered,
+                                    0L,
+                                    0L,
+                                    POSIX_FADV_RANDOM);
             if (error != 0) {
                 LOG.debug("readahead stays on for {}: error {}", path, error);
             }

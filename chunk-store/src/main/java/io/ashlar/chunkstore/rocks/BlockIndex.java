@@ -1,8 +1,8 @@
 package io.ashlar.chunkstore.rocks;
 
-import io.ashlar.common.Clock;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.Clock;
 import io.ashlar.common.PgId;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,29 +1,23 @@
 package io.ashlar.chunkstore.rocks;
 
-import io.ashlar.chunkstore.journal.PageReader;
-import io.ashlar.common.WireFormatException;
-import java.util.function.Consumer;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDigest;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.journal.PageReader;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
-import java.io.IOException;
-import java.nio.ByteBuffer;
+import io.ashlar.common.WireFormatException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -73,8 +67,10 @@ final class ChunkReader {
     static final class Scratch {
         final PackedBlocks.Scratch packed = new PackedBlocks.Scratch();
         final PageReader pages;
+        final Callbacks callbacks;
 
-        Scratch(PageReader pages) {
+        Scratch(PageReader pages, Callbacks callbacks) {
+            this.callbacks = callbacks;
             this.pages = pages;
         }
     }

@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks;
 
-import io.ashlar.common.Payload;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Crc32c;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.util.LinkedHashMap;

@@ -49,7 +49,11 @@ final class Covers {
      */
     private final Set<PgId> dropped = new HashSet<>();
 
-    Covers(RocksDB db, ColumnFamilyHandle stateFamily, ReadOptions readOptions, IndexBacklog backlog) {
+    Covers(
+            RocksDB db,
+            ColumnFamilyHandle stateFamily,
+            ReadOptions readOptions,
+            IndexBacklog backlog) {
         this.db = db;
         this.family = stateFamily;
         this.readOptions = readOptions;

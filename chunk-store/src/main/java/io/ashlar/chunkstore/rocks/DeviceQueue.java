@@ -1,11 +1,11 @@
 package io.ashlar.chunkstore.rocks;
 
-import java.util.ArrayList;
 import io.ashlar.chunkstore.QueueActivity;
 import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.chunkstore.queue.RequestQueue;
 import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

@@ -1,6 +1,5 @@
 package io.ashlar.chunkstore.rocks;
 
-import java.util.function.Consumer;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.ReadResult;
@@ -18,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
 /**

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,19 +25,28 @@ record PendingRead(
         int bytes,
         boolean isBatched,
         Task task,
-        Consumer<ReadResult> answer)
+        Answer answer)
         implements Request {
     interface Task {
         void run(ChunkReader.Scratch scratch);
     }
 
+    /** Where a result goes. */
+    record Answer(Executor executor, Consumer<ReadResult> done) {
+        static final Answer NONE = new Answer(Runnable::run, _ -> {});
+
+        Consumer<ReadResult> through(ChunkReader.Scratch scratch) {
+            return result -> scratch.callbacks.add(executor, () -> done.accept(result));
+        }
+    }
+
     /** One that goes alone. */
     static PendingRead alone(@Nullable VolumeId volume, int bytes, Task task) {
-        return new PendingRead(volume, null, null, bytes, false, task, _ -> {});
+        return new PendingRead(volume, null, null, bytes, false, task, Answer.NONE);
     }
 
     /** One that is batched with others, but not merged with adjacent ones. */
     static PendingRead batched(VolumeId volume, int bytes, Task task) {
-        return new PendingRead(volume, null, null, bytes, true, task, _ -> {});
+        return new PendingRead(volume, null, null, bytes, true, task, Answer.NONE);
     }
 }

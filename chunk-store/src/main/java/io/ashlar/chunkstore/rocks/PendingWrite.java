@@ -1,7 +1,5 @@
 package io.ashlar.chunkstore.rocks;
 
-import java.io.IOException;
-import org.rocksdb.RocksDBException;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.StoreOp;
@@ -13,10 +11,12 @@ import io.ashlar.common.CompareMark;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDBException;
 
 /**
  * A batch on its way to the disk.

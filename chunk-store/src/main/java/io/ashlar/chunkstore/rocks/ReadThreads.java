@@ -6,9 +6,9 @@ import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PageReader;
 import io.ashlar.common.BlockRange;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +57,9 @@ final class ReadThreads {
     }
 
     private void run(DiskFile file, boolean hasIoUring, int batchMax) {
-        try (PageReader pages = new PageReader(file, hasIoUring)) {
-            ChunkReader.Scratch scratch = new ChunkReader.Scratch(pages);
+        Callbacks callbacks = new Callbacks(failure);
+        try (PageReader pages = new PageReader(file, hasIoUring, callbacks::flush)) {
+            ChunkReader.Scratch scratch = new ChunkReader.Scratch(pages, callbacks);
             List<List<PendingRead>> batch = new ArrayList<>();
             while (true) {
                 queue.nextReads(batch, batchMax);
@@ -67,13 +68,18 @@ final class ReadThreads {
                 }
                 for (List<PendingRead> adjacent : batch) {
                     if (!adjacent.getFirst().isBatched()) {
-                        answer(pages::drain);
+                        finish(scratch);
                     }
                     answer(() -> start(scratch, adjacent));
                 }
-                answer(pages::drain);
+                finish(scratch);
             }
         }
+    }
+
+    private void finish(ChunkReader.Scratch scratch) {
+        scratch.callbacks.flush(); // of reads that needed no page
+        answer(scratch.pages::drain);
     }
 
     /** One read for adjacent requests, or one for each if any block is bad. */
@@ -94,7 +100,7 @@ final class ReadThreads {
                         if (result instanceof ReadResult.Ok(Blocks blocks)) {
                             BlockRange range = Objects.requireNonNull(read.range());
                             Blocks part = blocks.part(range.first() - all.first(), range.count());
-                            read.answer().accept(new ReadResult.Ok(part));
+                            read.answer().through(scratch).accept(new ReadResult.Ok(part));
                         } else {
                             read.task().run(scratch);
                         }
@@ -103,7 +109,7 @@ final class ReadThreads {
     }
 
     /** Runs what ends with a callback. */
-    void answer(Runnable task) {
+    private void answer(Runnable task) {
         try {
             task.run();
         } catch (RejectedExecutionException e) {

@@ -1,6 +1,5 @@
 package io.ashlar.chunkstore.rocks;
 
-import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.DeviceConfig;
@@ -33,7 +32,6 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -147,7 +145,8 @@ public final class RocksDevice implements ChunkDevice {
         PackedBlocks packed =
                 new PackedBlocks(
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
-        BlockIndex index = new BlockIndex(db, places, readOptions, packed, unitsMax(), config.clock());
+        BlockIndex index =
+                new BlockIndex(db, places, readOptions, packed, unitsMax(), config.clock());
         IndexGate gate = new IndexGate(payloads);
         this.records = new GroupRecords(db, store.logFamily(), store.stateFamily(), readOptions);
         boolean isReadsFirst = isReadsFirst(config, file);
@@ -488,7 +487,7 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public void read(PgId pg, BlockRange range, Executor executor, Consumer<ReadResult> done) {
         PendingWrite.checkRange(range);
-        Consumer<ReadResult> answer = answer(executor, done);
+        var answer = new PendingRead.Answer(executor, done);
         boolean taken =
                 queue.offer(
                         new PendingRead(
@@ -497,7 +496,7 @@ public final class RocksDevice implements ChunkDevice {
                                 range,
                                 range.count() * Sizes.BLOCK_BYTES,
                                 true,
-                                scratch -> chunks.read(scratch, pg, range, answer),
+                                scratch -> chunks.read(scratch, pg, range, answer.through(scratch)),
                                 answer));
         if (!taken) {
             executor.execute(() -> done.accept(failure.readResult()));
@@ -512,21 +511,22 @@ public final class RocksDevice implements ChunkDevice {
             Executor executor,
             Consumer<ReadResult> done) {
         PendingWrite.checkRange(range);
-        Consumer<ReadResult> answer = answer(executor, done);
+        var answer = new PendingRead.Answer(executor, done);
         boolean taken =
                 queue.offer(
                         PendingRead.batched(
                                 range.chunk().volume(),
                                 range.count() * Sizes.BLOCK_BYTES,
-                                scratch -> layerReader.read(scratch, pg, layers, range, answer)));
+                                scratch ->
+                                        layerReader.read(
+                                                scratch,
+                                                pg,
+                                                layers,
+                                                range,
+                                                answer.through(scratch))));
         if (!taken) {
             executor.execute(() -> done.accept(failure.readResult()));
         }
-    }
-
-    /** A callback for a reader thread, which never throws. */
-    private Consumer<ReadResult> answer(Executor executor, Consumer<ReadResult> done) {
-        return result -> readThreads.answer(() -> executor.execute(() -> done.accept(result)));
     }
 
     @Override

@@ -11,21 +11,16 @@ import io.ashlar.common.PgId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The one thread that writes to a device. What arrived while it waited for the disk becomes one
  * commit: payloads and a record in the device's file, and one flush for both. Then readers see it,
- * it joins the {@link IndexBacklog}, and the callbacks are handed to their executors, in order. A commit of which
- * all may be cached goes without the flush.
+ * it joins the {@link IndexBacklog}, and the callbacks are handed to their executors, in order. A
+ * commit of which all may be cached goes without the flush.
  */
 final class WriteThread implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(WriteThread.class);
-
     /** What a power cut may undo; then the next commit is forced, whatever it wants. */
     private static final long CACHED_BYTES_MAX = 16L << 20;
 
@@ -90,6 +85,7 @@ final class WriteThread implements Runnable {
     @Override
     public void run() {
         List<PendingWrite> group = new ArrayList<>();
+        Callbacks callbacks = new Callbacks(failure);
         try (Batch batch = new Batch()) {
             while (true) {
                 queue.nextWrites(group);
@@ -101,8 +97,10 @@ final class WriteThread implements Runnable {
                     List<PendingWrite> done = group.subList(0, commit(batch, group));
                     for (int i = 0; i < done.size(); i++) {
                         WriteResult result = failure.isSet() ? failure.result() : results.get(i);
-                        complete(done.get(i), result);
+                        PendingWrite write = done.get(i);
+                        callbacks.add(write.executor(), () -> write.done().accept(result));
                     }
+                    callbacks.flush();
                     done.clear();
                 }
             }
@@ -297,17 +295,6 @@ final class WriteThread implements Runnable {
             case FORCE -> {
                 // changes no contents
             }
-        }
-    }
-
-    private void complete(PendingWrite write, WriteResult result) {
-        try {
-            write.complete(result);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("nobody is left to hear {}", result);
-        } catch (RuntimeException | Error e) {
-            // Of an executor that runs callbacks on this thread, which others wait for.
-            failure.set("a callback failed: " + e, e);
         }
     }
 }

@@ -63,7 +63,7 @@ class PageReaderTest {
     void readsManyExtents(boolean usesIoUring) throws IOException {
         RandomSource random = RandomSource.seeded(1);
         try (DiskFile file = numberedFile();
-                PageReader reader = new PageReader(file, usesIoUring)) {
+                PageReader reader = new PageReader(file, usesIoUring, () -> {})) {
             for (int i = 0; i < 1000; i++) {
                 int count = i % 100 == 0 ? PageReader.PAGES_MAX : 1 + random.nextInt(4);
                 Runnable more = () -> reader.add(extent(random.nextInt(PAGES), 1, true, () -> {}));
@@ -75,15 +75,16 @@ class PageReaderTest {
         assertThat(completed).isEqualTo(2000);
     }
 
-    /** A read that io_uring cannot complete is repeated, and that reports the error. */
+    /** A read that io_uring does not complete is repeated with pread, which reports the error. */
     @Test
     void reportsErrors() throws IOException {
-        DiskFile file = numberedFile();
-        file.close();
-        try (file;
-                PageReader reader = new PageReader(file, true)) {
+        try (DiskFile file = numberedFile();
+                PageReader reader = new PageReader(file, true, () -> {})) {
             reader.add(extent(PAGES - 1, 2, false, () -> {}));
+            Thread.currentThread().interrupt(); // makes the channel's read fail
             reader.drain();
+        } finally {
+            Thread.interrupted();
         }
         assertThat(problems).containsExactly("error for page " + (PAGES - 1));
     }
