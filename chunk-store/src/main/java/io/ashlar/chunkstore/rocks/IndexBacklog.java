@@ -3,6 +3,7 @@ package io.ashlar.chunkstore.rocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.RocksDBException;
@@ -38,7 +39,7 @@ final class IndexBacklog {
     /** Serialized batches, oldest first. They are removed only when RocksDB has them. */
     private final List<byte[]> batches = new ArrayList<>();
 
-    private volatile long bytes;
+    private final AtomicLong bytes = new AtomicLong();
     private long lastCommit;
     private boolean isClosed;
 
@@ -55,23 +56,23 @@ final class IndexBacklog {
     void add(byte[] batch, long commit) throws RocksDBException {
         lock.lock();
         try {
-            if (batches.isEmpty() || (bytes < BATCH_BYTES && bytes + batch.length >= BATCH_BYTES)) {
+            long before = bytes.getAndAdd(batch.length);
+            if (before == 0 || (before < BATCH_BYTES && before + batch.length >= BATCH_BYTES)) {
                 changed.signal();
             }
             batches.add(batch);
-            bytes = bytes + batch.length;
             lastCommit = commit;
         } finally {
             lock.unlock();
         }
-        if (bytes > BYTES_MAX) {
+        if (bytes.get() > BYTES_MAX) {
             apply();
         }
     }
 
     /** Returns when RocksDB has everything that was added before the call. */
     void apply() throws RocksDBException {
-        if (bytes == 0) {
+        if (bytes.get() == 0) {
             return;
         }
         applying.lock();
@@ -104,7 +105,7 @@ final class IndexBacklog {
         lock.lock();
         try {
             batches.subList(0, applied.size()).clear();
-            bytes = bytes - appliedBytes;
+            bytes.addAndGet(-appliedBytes);
         } finally {
             lock.unlock();
         }
@@ -128,7 +129,7 @@ final class IndexBacklog {
                 changed.await();
             }
             long left = DELAY_NANOS_MAX;
-            while (left > 0 && bytes < BATCH_BYTES && !isClosed) {
+            while (left > 0 && bytes.get() < BATCH_BYTES && !isClosed) {
                 left = changed.awaitNanos(left);
             }
             return !isClosed;
