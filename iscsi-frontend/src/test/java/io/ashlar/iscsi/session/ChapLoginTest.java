@@ -8,6 +8,7 @@ import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.session.Initiator.Answer;
+import io.ashlar.testsupport.ManualShard;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;

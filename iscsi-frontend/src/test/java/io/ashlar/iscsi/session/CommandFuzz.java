@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.iscsi.fuzz.FuzzInput;
-import io.ashlar.iscsi.fuzz.LogWatch;
+import io.ashlar.testsupport.FuzzInput;
+import io.ashlar.testsupport.LogWatch;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;

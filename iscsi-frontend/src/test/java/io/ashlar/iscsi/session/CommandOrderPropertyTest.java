@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.RandomSource;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.session.Initiator.Answer;
+import io.ashlar.testsupport.ManualShard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

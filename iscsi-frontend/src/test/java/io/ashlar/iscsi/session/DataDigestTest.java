@@ -8,6 +8,7 @@ import io.ashlar.common.RandomSource;
 import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.RejectPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.IoRequest;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -17,6 +17,7 @@ import io.ashlar.iscsi.pdu.SnackPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.pdu.TextRequestPdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
+import io.ashlar.testsupport.ManualShard;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

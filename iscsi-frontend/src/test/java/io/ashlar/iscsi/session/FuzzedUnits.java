@@ -1,7 +1,6 @@
 package io.ashlar.iscsi.session;
 
 import io.ashlar.iscsi.RamVolumeService;
-import io.ashlar.iscsi.fuzz.Claim;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.pdu.DataOutPdu;
 import io.ashlar.iscsi.pdu.R2tPdu;
@@ -9,6 +8,8 @@ import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.scsi.task.LegalSense;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
+import io.ashlar.testsupport.Claim;
+import io.ashlar.testsupport.ManualShard;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;

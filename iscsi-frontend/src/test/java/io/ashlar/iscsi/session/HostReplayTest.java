@@ -10,6 +10,7 @@ import io.ashlar.iscsi.pdu.LogoutResponsePdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.VolumeService;
 import java.nio.ByteBuffer;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.RandomSource;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
+import io.ashlar.testsupport.ManualShard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

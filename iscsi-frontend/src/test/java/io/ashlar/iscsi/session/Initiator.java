@@ -18,6 +18,7 @@ import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.scsi.task.Lun;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
 import io.netty.buffer.ByteBuf;

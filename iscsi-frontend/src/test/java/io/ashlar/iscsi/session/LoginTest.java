@@ -16,6 +16,7 @@ import io.ashlar.iscsi.pdu.TextRequestPdu;
 import io.ashlar.iscsi.pdu.TextResponsePdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.Initiator.Answer;
+import io.ashlar.testsupport.ManualShard;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;

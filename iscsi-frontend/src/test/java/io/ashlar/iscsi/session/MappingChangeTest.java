@@ -6,6 +6,7 @@ import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.session.Initiator.Answer;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.AssociationEvent;
 import org.junit.jupiter.api.Test;
 

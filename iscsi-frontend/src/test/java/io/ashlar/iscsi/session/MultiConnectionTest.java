@@ -18,6 +18,7 @@ import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.Initiator.Answer;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.AssociationEvent;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 package io.ashlar.iscsi.session;
 
-import io.ashlar.iscsi.fuzz.Claim;
-import io.ashlar.iscsi.fuzz.FuzzInput;
-import io.ashlar.iscsi.fuzz.LogWatch;
 import io.ashlar.iscsi.scsi.task.LegalSense;
 import io.ashlar.iscsi.session.FuzzedUnits.Outcome;
+import io.ashlar.testsupport.Claim;
+import io.ashlar.testsupport.FuzzInput;
+import io.ashlar.testsupport.LogWatch;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -8,6 +8,7 @@ import io.ashlar.iscsi.pdu.Bhs;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
+import io.ashlar.testsupport.ManualShard;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.stream.IntStream;

@@ -12,6 +12,7 @@ import io.ashlar.iscsi.pdu.NopOutPdu;
 import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.RejectPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
+import io.ashlar.testsupport.ManualShard;
 import io.ashlar.volume.MemoryBudget;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

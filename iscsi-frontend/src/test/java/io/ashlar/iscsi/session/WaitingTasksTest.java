@@ -9,6 +9,7 @@ import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
+import io.ashlar.testsupport.ManualShard;
 import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.Test;
 

@@ -1,7 +1,6 @@
 package io.ashlar.iscsi.transport;
 
 import io.ashlar.common.Crc32c;
-import io.ashlar.iscsi.fuzz.Claim;
 import io.ashlar.iscsi.pdu.AsyncMessagePdu;
 import io.ashlar.iscsi.pdu.DataInPdu;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
@@ -13,6 +12,7 @@ import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.pdu.TextResponsePdu;
+import io.ashlar.testsupport.Claim;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,5 @@
 package io.ashlar.iscsi.transport;
 
-import io.ashlar.iscsi.fuzz.Claim;
-import io.ashlar.iscsi.fuzz.FuzzInput;
-import io.ashlar.iscsi.fuzz.LogWatch;
 import io.ashlar.iscsi.login.TextKeys;
 import io.ashlar.iscsi.pdu.DataOutPdu;
 import io.ashlar.iscsi.pdu.InitiatorPdu;
@@ -13,6 +10,9 @@ import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.pdu.SnackPdu;
 import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TextRequestPdu;
+import io.ashlar.testsupport.Claim;
+import io.ashlar.testsupport.FuzzInput;
+import io.ashlar.testsupport.LogWatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

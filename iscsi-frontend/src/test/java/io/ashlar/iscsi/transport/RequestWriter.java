@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.transport;
 
 import io.ashlar.common.Crc32c;
-import io.ashlar.iscsi.fuzz.FuzzInput;
+import io.ashlar.testsupport.FuzzInput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

@@ -1,4 +1,4 @@
-package io.ashlar.iscsi.fuzz;
+package io.ashlar.testsupport;
 
 /** What must hold for whatever is sent. Cheap, as it is asked for many thousand times a second. */
 public final class Claim {

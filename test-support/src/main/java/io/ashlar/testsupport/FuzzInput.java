@@ -1,4 +1,4 @@
-package io.ashlar.iscsi.fuzz;
+package io.ashlar.testsupport;
 
 import java.util.Arrays;
 

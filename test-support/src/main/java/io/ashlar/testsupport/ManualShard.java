@@ -1,4 +1,4 @@
-package io.ashlar.iscsi.session;
+package io.ashlar.testsupport;
 
 import io.ashlar.common.Shard;
 import java.util.ArrayDeque;
@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A shard that runs its tasks when the test says so. */
-final class ManualShard implements Shard {
+public final class ManualShard implements Shard {
     private record Later(long atNanos, Runnable task) {}
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
@@ -31,7 +31,7 @@ final class ManualShard implements Shard {
     }
 
     /** Runs all that is due, and what comes of it. */
-    void run() {
+    public void run() {
         Runnable next = tasks.poll();
         while (next != null) {
             next.run();
@@ -39,7 +39,7 @@ final class ManualShard implements Shard {
         }
     }
 
-    void advance(long nanos) {
+    public void advance(long nanos) {
         nowNanos += nanos;
         for (Later each : List.copyOf(later)) {
             if (each.atNanos() <= nowNanos) {

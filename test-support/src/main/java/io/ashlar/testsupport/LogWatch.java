@@ -1,4 +1,4 @@
-package io.ashlar.iscsi.fuzz;
+package io.ashlar.testsupport;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

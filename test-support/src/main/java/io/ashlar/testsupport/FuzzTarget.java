@@ -1,9 +1,5 @@
-package io.ashlar.iscsi.fuzz;
+package io.ashlar.testsupport;
 
-import io.ashlar.iscsi.login.LoginFuzz;
-import io.ashlar.iscsi.session.CommandFuzz;
-import io.ashlar.iscsi.session.ParameterListFuzz;
-import io.ashlar.iscsi.transport.ConnectionFuzz;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,38 +11,35 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What is fuzzed, with what fuzzing begins with and what it once found. */
-enum FuzzTarget {
-    CONNECTION(ConnectionFuzz.class, ConnectionFuzz::fuzzerTestOneInput, ConnectionFuzz::seeds),
-    LOGIN(LoginFuzz.class, LoginFuzz::fuzzerTestOneInput, LoginFuzz::seeds),
-    COMMAND(CommandFuzz.class, CommandFuzz::fuzzerTestOneInput, CommandFuzz::seeds),
-    PARAMETER_LIST(
-            ParameterListFuzz.class,
-            ParameterListFuzz::fuzzerTestOneInput,
-            ParameterListFuzz::seeds);
-
+/**
+ * One fuzz target (ADR 10).
+ *
+ * @param name for {@code bin/test fuzz --target}
+ * @param type has the static method {@code fuzzerTestOneInput}
+ * @param run that method
+ * @param seeds the inputs that fuzzing starts from
+ */
+public record FuzzTarget(
+        String name, Class<?> type, Consumer<byte[]> run, Supplier<List<byte[]>> seeds) {
     private static final Path FINDINGS = Path.of("src/test/resources/fuzz");
 
-    private final Class<?> type;
-    private final Consumer<byte[]> run;
-    private final Supplier<List<byte[]>> seeds;
-
-    FuzzTarget(Class<?> type, Consumer<byte[]> run, Supplier<List<byte[]>> seeds) {
-        this.type = type;
-        this.run = run;
-        this.seeds = seeds;
+    /** Runs empty inputs, the seeds and all past findings, without a fuzzer. */
+    public void replay() {
+        run.accept(new byte[0]);
+        run.accept(new byte[100]);
+        seeds.get().forEach(run);
+        for (Path file : found()) {
+            try {
+                run.accept(read(file));
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError(file + " fails", e);
+            }
+        }
     }
 
-    Class<?> type() {
-        return type;
-    }
-
-    void run(byte[] input) {
-        run.accept(input);
-    }
-
-    List<byte[]> seeds() {
-        return seeds.get();
+    @Override
+    public String toString() {
+        return name;
     }
 
     /** Where the inputs lie that once failed: {@code NAME.hex}, comments after {@code #}. */
