@@ -83,8 +83,6 @@ final class Guest implements AutoCloseable {
                 "q35",
                 "-cpu",
                 "max",
-                "-accel",
-                "tcg,thread=multi",
                 "-smp",
                 "2",
                 "-m",

@@ -4,6 +4,9 @@ import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /**
  * What guests boot, as {@code system-tests/src/test/guest/build} makes it, once. {@code
@@ -12,8 +15,14 @@ import java.time.Duration;
  * @param kernel uncompressed if that could be done
  * @param archive what a guest has that boots from its memory, unpacked there
  * @param disk the image of a disk that a machine boots from, its kernel and all else in it
+ * @param accelerator QEMU's {@code -accel}, under which this kernel runs reliably
  */
-record GuestImage(Path kernel, Path archive, Path disk) {
+record GuestImage(Path kernel, Path archive, Path disk, String accelerator) {
+    static final String THREAD_PER_CPU = "tcg,thread=multi";
+
+    /** With a thread per CPU in QEMU 7.2, Linux 6.12 can panic (int3) while it patches its code. */
+    private static final String ONE_THREAD = "tcg,thread=single";
+
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
     /**
@@ -22,14 +31,27 @@ record GuestImage(Path kernel, Path archive, Path disk) {
      * @throws AssertionError saying in one line why it cannot be built
      */
     static GuestImage get() throws IOException, InterruptedException {
+        return build(home(), THREAD_PER_CPU);
+    }
+
+    /** The same from Debian 13, with Linux 6.12. It has no {@link #disk}. */
+    static GuestImage debian13() throws IOException, InterruptedException {
+        return build(home().resolve("debian13"), ONE_THREAD, "13");
+    }
+
+    private static Path home() {
         String kept =
                 System.getProperty("ashlar.guest", KernelLab.TARGET.resolve("guest").toString());
-        Path directory = Path.of(kept).toAbsolutePath();
-        Program.Result result =
-                Program.run(
-                        BUILD_TIMEOUT,
-                        KernelLab.HOME.resolve("system-tests/src/test/guest/build").toString(),
-                        directory.toString());
+        return Path.of(kept).toAbsolutePath();
+    }
+
+    private static GuestImage build(Path directory, String accelerator, String... release)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>();
+        command.add(KernelLab.HOME.resolve("system-tests/src/test/guest/build").toString());
+        command.add(directory.toString());
+        command.addAll(List.of(release));
+        Program.Result result = Program.run(BUILD_TIMEOUT, Map.of(), command);
         if (result.exitCode() != 0) {
             throw new AssertionError(result.errors().strip());
         }
@@ -37,6 +59,7 @@ record GuestImage(Path kernel, Path archive, Path disk) {
         return new GuestImage(
                 directory.resolve("vmlinux"),
                 directory.resolve("initrd"),
-                directory.resolve("disk"));
+                directory.resolve("disk"),
+                accelerator);
     }
 }

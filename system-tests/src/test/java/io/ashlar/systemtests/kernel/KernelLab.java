@@ -26,8 +26,7 @@ final class KernelLab implements AutoCloseable {
     private final DevCluster cluster;
     private final Guest guest;
 
-    KernelLab() throws IOException, InterruptedException {
-        GuestImage image = GuestImage.get();
+    KernelLab(GuestImage image) throws IOException, InterruptedException {
         fabric = new Fabric();
         cluster =
                 new DevCluster(

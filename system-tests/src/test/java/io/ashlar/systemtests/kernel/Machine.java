@@ -29,6 +29,8 @@ record Machine(List<String> program, List<String> options) {
         return new Machine(
                 program,
                 List.of(
+                        "-accel",
+                        image.accelerator(),
                         "-kernel",
                         image.kernel().toString(),
                         "-initrd",
@@ -52,6 +54,8 @@ record Machine(List<String> program, List<String> options) {
     static Machine bootingFrom(List<String> urls, String initiatorName)
             throws IOException, InterruptedException {
         List<String> options = new ArrayList<>();
+        options.add("-accel");
+        options.add(GuestImage.THREAD_PER_CPU);
         options.add("-iscsi");
         options.add("initiator-name=%s,timeout=%d".formatted(initiatorName, COMMAND_SECONDS));
         for (int path = 0; path < urls.size(); path++) {

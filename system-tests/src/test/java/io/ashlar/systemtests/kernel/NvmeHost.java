@@ -159,7 +159,7 @@ final class NvmeHost {
     String state() throws IOException, InterruptedException {
         return guest.run(
                         SHORT,
-                        "nvme list-subsys; tail -n 20 /tmp/nvme-out; dmesg | grep -i nvme | tail -60")
+                        "nvme list-subsys; tail -n 20 /tmp/nvme-out /tmp/tlshd; dmesg | grep -i nvme | tail -60")
                 .output();
     }
 }

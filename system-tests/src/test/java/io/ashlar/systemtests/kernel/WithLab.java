@@ -40,7 +40,7 @@ final class WithLab implements ParameterResolver, TestExecutionExceptionHandler 
 
     private static KernelLab make() {
         try {
-            return new KernelLab();
+            return new KernelLab(GuestImage.get());
         } catch (java.io.IOException e) {
             throw new java.io.UncheckedIOException(e);
         } catch (InterruptedException e) {
