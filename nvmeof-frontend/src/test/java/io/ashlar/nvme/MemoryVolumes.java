@@ -87,6 +87,10 @@ final class MemoryVolumes implements VolumeService {
         return id;
     }
 
+    synchronized void unmapAll() {
+        volumes.clear();
+    }
+
     void tell(AssociationEvent event) {
         told.forEach(each -> each.shard.execute(() -> each.listener.accept(event)));
     }

@@ -256,6 +256,23 @@ class RealHostsTest {
         assertThat(List.of(list.getInt(0), list.getInt(4))).containsExactly(nsid, nsid + 1);
     }
 
+    @Test
+    void aVolumeThatIsUnmappedDuringConnectIsNotListed() throws IOException {
+        scripted.beforeAssociate = volumes::unmapAll;
+        HostQueue admin = admin(HostQueue.HOST);
+        assertThat(le(admin.identify(2, 0)).getInt(0)).isZero();
+        assertThat(io(admin).read(nsid, 0, 1, 512).code()).isEqualTo(0x00B);
+    }
+
+    @Test
+    void aSilentHostLosesItsControllerAfterTheKeepAliveTimeout() throws IOException {
+        HostQueue admin = admin(HostQueue.HOST);
+        HostQueue queue = io(admin);
+        assertThat(admin.command(HostQueue.entry(0x18, 0), NONE, 0).status()).isZero();
+        admin.submit(HostQueue.entry(0x09, 0).putInt(40, 0x0F).putInt(44, 1), NONE, 0);
+        assertThat(queue.isClosed()).isTrue();
+    }
+
     /** Linux reads the ANA log before it enables events. */
     @Test
     void aChangeBeforeEventsAreEnabledIsReportedAfterwards() throws IOException {
