@@ -261,7 +261,7 @@ final class NvmeLinux612IT {
         String controllerKey = dhchapKey(3);
         String wrong = dhchapKey(1);
         String keyFile = "--key-file=" + lab.secretFile("dhchap", key);
-        cluster.ashlar(1, "host", "create", NQN).orThrow();
+        createHost();
         cluster.ashlar(1, "host", "dhchap", NQN, keyFile).orThrow();
         assertRefused("");
         assertRefused("-S " + wrong);
@@ -275,7 +275,12 @@ final class NvmeLinux612IT {
         assertRefused("-S %s -C %s".formatted(key, wrong));
         assertAdmitted("-S %s -C %s".formatted(key, controllerKey), "mutual");
         host.disconnect(subsystem);
-        cluster.ashlar(1, "host", "delete", NQN).orThrow();
+    }
+
+    /** Without the keys of an earlier test. */
+    private static void createHost() throws Exception {
+        cluster.ashlar(1, "host", "delete", NQN);
+        cluster.ashlar(1, "host", "create", NQN).orThrow();
     }
 
     private static String dhchapKey(int hash) throws Exception {
@@ -292,7 +297,7 @@ final class NvmeLinux612IT {
                 printf '[authenticate]\\nkeyrings=.nvme\\n' > /etc/tlshd.conf
                 setsid tlshd --stderr > /tmp/tlshd 2>&1 &
                 """);
-        cluster.ashlar(1, "host", "create", NQN).orThrow();
+        createHost();
         String key = cluster.ashlarJson(1, "host", "tls", NQN, "--generate").path("key").asString();
         assertRefused("");
         String wrong = host.run("nvme gen-tls-key").strip();
@@ -310,7 +315,8 @@ final class NvmeLinux612IT {
         assertRefused("--tls");
         assertAdmitted(
                 "--tls -S %s -C %s"
-                        .formatted(keys.path("key").asString(), keys.path("controllerKey").asString()),
+                        .formatted(
+                                keys.path("key").asString(), keys.path("controllerKey").asString()),
                 "both");
         host.startLoad(device);
         host.awaitRounds(1);
@@ -324,7 +330,7 @@ final class NvmeLinux612IT {
     }
 
     private static void assertRefused(String options) throws Exception {
-        assertFails(lab.guest().run(TIMEOUT, connect(1, options)), "/dev/nvme-fabrics");
+        assertFails(lab.guest().run(TIMEOUT, connect(1, options)), "could not add new controller");
         assertThat(host.device(namespace)).isEmpty();
     }
 
