@@ -83,7 +83,9 @@ public final class ConnectionFuzz {
         var limits =
                 new ControllerLimits(
                         128, 4, CAPSULE_BYTES_MAX, 1 << 20, FuzzedConnection.CREDIT_BYTES, 10);
-        var target = new TargetContext(SUBSYSTEM, "1", volumes, limits, controllers, budget, Nonces.system());
+        var target =
+                new TargetContext(
+                        SUBSYSTEM, "1", volumes, limits, controllers, budget, Nonces.system());
         admin = new FuzzedConnection(target, shard);
         io = new FuzzedConnection(target, shard);
     }
@@ -161,7 +163,9 @@ public final class ConnectionFuzz {
             shard.run();
         }
         Claim.that(
-                !hasKey || volumes.associated.stream().noneMatch(id -> id.host().equals(HostQueue.HOST)),
+                !hasKey
+                        || volumes.associated.stream()
+                                .noneMatch(id -> id.host().equals(HostQueue.HOST)),
                 "a host is admitted without its key");
     }
 
@@ -213,7 +217,12 @@ public final class ConnectionFuzz {
         byte[] initialize = HostQueue.header(0x00, 128).putInt(4, 128).array();
         ByteBuffer largeLog = entry(0x02, 0xFFFF_000C).putInt(44, 3).putInt(32, 1 << 20);
         byte[] transfer = {TRANSFER | IO, -1, -1, 0};
-        byte[] negotiate = le(new byte[72]).put(7, (byte) 1).putInt(8, 0x01_01_00_01).put(12, (byte) 1).array();
+        byte[] negotiate =
+                le(new byte[72])
+                        .put(7, (byte) 1)
+                        .putInt(8, 0x01_01_00_01)
+                        .put(12, (byte) 1)
+                        .array();
         byte[] reply = le(new byte[80]).putShort(0, (short) 0x02_01).put(6, (byte) 32).array();
         return List.of(
                 join(
@@ -287,7 +296,10 @@ public final class ConnectionFuzz {
     }
 
     private static ByteBuffer authentication(int type, int bytes) {
-        return HostQueue.entry(0x7F, type).putInt(32, bytes).putInt(40, 0xE9_01_01_00).putInt(44, bytes);
+        return HostQueue.entry(0x7F, type)
+                .putInt(32, bytes)
+                .putInt(40, 0xE9_01_01_00)
+                .putInt(44, bytes);
     }
 
     private static ByteBuffer enable() {

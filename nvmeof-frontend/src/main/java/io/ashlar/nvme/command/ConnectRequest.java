@@ -83,6 +83,18 @@ public record ConnectRequest(
                 name(data, HOST));
     }
 
+    /** Names are logged, so none may break a line or change the direction of its text. */
+    private static boolean isPrintable(int c) {
+        return switch (Character.getType(c)) {
+            case Character.CONTROL,
+                    Character.FORMAT,
+                    Character.LINE_SEPARATOR,
+                    Character.PARAGRAPH_SEPARATOR ->
+                    false;
+            default -> c != ' ';
+        };
+    }
+
     private static String name(byte[] data, int at) {
         int length = 0;
         while (length < NQN_FIELD_BYTES && data[at + length] != 0) {
@@ -92,7 +104,7 @@ public record ConnectRequest(
         try {
             String name =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            boolean isPrintable = name.codePoints().noneMatch(c -> c <= ' ' || c == 0x7F);
+            boolean isPrintable = name.codePoints().allMatch(ConnectRequest::isPrintable);
             if (length <= NQN_BYTES_MAX && name.startsWith("nqn.") && isPrintable) {
                 return name;
             }

@@ -75,6 +75,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private Shard shard;
     private State state = State.OPENED;
     private boolean hasDataDigest;
+    private boolean wasRefused;
     private @Nullable Queue queue;
     private @Nullable Command begun;
     private @Nullable Authentication authentication;
@@ -407,7 +408,10 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     }
 
     private void refuse(SubmissionEntry entry, int status, long result, String reason) {
-        LOG.info("NVMe connection from {}: refused to connect: {}", peer, reason);
+        if (!wasRefused) { // only once, so that a connection cannot flood the log
+            wasRefused = true;
+            LOG.info("NVMe connection from {}: refused to connect: {}", peer, reason);
+        }
         effects.send(
                 new CapsuleRespPdu(new CompletionEntry(result, 0, entry.commandId(), status)),
                 Payload.EMPTY);
