@@ -33,7 +33,7 @@ record DescriptorBudget(
     /** An event loop takes three; Raft has a loop per core, and the data path half as many. */
     private static final int PER_CORE = 5;
 
-    /** Payload file, manifest, directories, and the files of flushes and compactions. */
+    /** Payload file, io_urings, manifest, directories, and files of flushes and compactions. */
     private static final int PER_DEVICE = 48;
 
     /** RocksDB rounds its table cache up to a multiple of its 64 shards. */
