@@ -116,8 +116,10 @@ final class OverwriteBenchmark implements Callable<Integer> {
         System.out.printf("%n%-38s %10s %10s%n", "afterwards, not cached", "ops/s", "CPU us");
         var small = new DeviceLoad.Kind(1, blocks, 1, false, false, 32);
         var large = new DeviceLoad.Kind(1, blocks, FILL_BLOCKS, false, true, 8);
-        new DeviceLoad(device, groups, clock, small).run(blocks / 4, Long.MAX_VALUE); // compiled
-        measure("read 4 KiB, 32", new DeviceLoad(device, groups, clock, small), blocks / 8, file);
+        DeviceLoad smallReads = new DeviceLoad(device, groups, clock, small);
+        for (int round = 1; round <= 6; round++) { // the first ones include JIT compilation
+            measure("read 4 KiB, 32, round " + round, smallReads, blocks / 8, file);
+        }
         for (int pass = 1; pass <= 3; pass++) {
             DeviceLoad reads = new DeviceLoad(device, groups, clock, large);
             measure("read 256 KiB, 8, pass " + pass, reads, blocks / FILL_BLOCKS, file);

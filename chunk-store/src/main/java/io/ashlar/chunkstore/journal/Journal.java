@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 /**
  * A ring of records in a file, from which an index is made whole again that loses what it was given
  * last. The index tells now and then up to where it has all on stable storage; what is before that
- * gives its room to new records. One thread writes, another one may call {@link #release}.
+ * gives its room to new records. One thread writes; others may call {@link #force} and {@link
+ * #release}.
  */
 final class Journal {
     /**
@@ -35,7 +36,7 @@ final class Journal {
 
     private volatile Superblock superblock;
 
-    // ---- the writing thread's
+    // ---- changed only under this object's lock, and only the writing thread reads them without
 
     private ByteBuffer record = ByteBuffer.allocateDirect(64 * PageFile.PAGE_BYTES);
     private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
@@ -123,7 +124,7 @@ final class Journal {
      * @param freed first page, count; again and again
      * @return its number
      */
-    long append(int kind, Ints written, Ints freed, byte[] batch) throws IOException {
+    synchronized long append(int kind, Ints written, Ints freed, byte[] batch) throws IOException {
         long bytes = JournalRecord.bytesOf(written.size(), freed.size(), batch.length);
         Check.invariant(
                 bytes <= recordBytesMax() && fits(bytes),
@@ -158,16 +159,30 @@ final class Journal {
         return next++;
     }
 
-    boolean isAllForced() {
+    synchronized boolean isAllForced() {
         return forced == next - 1;
     }
 
     /** Syncs the file and leaves a {@link SyncMarker}; {@link #fits} keeps a page free for it. */
     void force() throws IOException {
+        long written = lastWritten();
         file.force();
-        forced = next - 1;
+        onForced(written);
+    }
+
+    private synchronized long lastWritten() {
+        return next - 1;
+    }
+
+    private synchronized void onForced(long sequence) throws IOException {
+        forced = Math.max(forced, sequence);
         new SyncMarker(run, forced).encode(marker.clear(), tag);
         file.write(Superblock.COUNT + (long) head, marker);
+    }
+
+    /** The last record that is on stable storage. */
+    synchronized long forced() {
+        return forced;
     }
 
     /** Where the next record comes. */

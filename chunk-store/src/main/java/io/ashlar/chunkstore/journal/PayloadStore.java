@@ -129,9 +129,6 @@ public final class PayloadStore implements AutoCloseable {
 
     private final PendingFrees pending;
 
-    /** The last commit that is on stable storage. */
-    private long forced;
-
     private final AtomicLong releaseAbove = new AtomicLong(NO_RELEASE);
 
     /** First pages of regions that were given up. */
@@ -459,15 +456,14 @@ public final class PayloadStore implements AutoCloseable {
         lastPiece = 0;
     }
 
-    /** Returns when all commits are on stable storage. */
+    /** Returns when all commits until the call are on stable storage. Any thread. */
     public void force() throws IOException {
         journal.force();
-        forced = journal.position().sequence() - 1;
     }
 
     private void collect(int droppedRegionsMax) {
         pending.collectDropped(droppedRegionsMax, changes);
-        pending.reclaim(forced, free);
+        pending.reclaim(journal.forced(), free);
     }
 
     // ---- the journal's room
@@ -502,7 +498,7 @@ public final class PayloadStore implements AutoCloseable {
         return mark;
     }
 
-    /** Whether a power cut undoes nothing. */
+    /** Whether a power cut undoes nothing. Any thread. */
     public boolean isAllForced() {
         return journal.isAllForced();
     }

@@ -37,6 +37,20 @@ final class BlockIndex {
         byte[] bytes() {
             return Keys.block(pg, chunk, unit * Unit.BLOCKS);
         }
+
+        /** The generated one gives units of adjacent chunks the same values. */
+        @Override
+        public int hashCode() {
+            return (chunk.hashCode() * 0x9E3779B9 + pg.hashCode()) * 0x85EBCA6B + unit;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key key
+                    && unit == key.unit
+                    && chunk.equals(key.chunk)
+                    && pg.equals(key.pg);
+        }
     }
 
     private static final class Known {

@@ -94,6 +94,7 @@ public final class RocksDevice implements ChunkDevice {
     private final SpaceKeeper keeper;
     private final RoomMaker roomMaker;
     private final Checkpoints checkpoints;
+    private final SyncThread syncThread;
     private final Thread writeThread;
     private final @Nullable FormerBlocks former;
     private final ReadThreads readThreads;
@@ -197,6 +198,7 @@ public final class RocksDevice implements ChunkDevice {
                         sizes,
                         config.memtableBytes(),
                         failure);
+        this.syncThread = new SyncThread("sync-" + directory.getFileName(), payloads, failure);
         this.writeThread =
                 Thread.ofPlatform()
                         .name("write-" + directory.getFileName())
@@ -222,7 +224,9 @@ public final class RocksDevice implements ChunkDevice {
                                         dropped,
                                         checkpoints,
                                         failure,
-                                        gate));
+                                        gate,
+                                        syncThread,
+                                        !isReadsFirst));
         this.former =
                 identity.mayHaveFormerBlocks()
                         ? new FormerBlocks(
@@ -419,11 +423,17 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public GroupContents load(PgId pg) {
         withGap.remove(pg);
-        return blocking(() -> records.load(pg));
+        return blocking(() -> {
+            GroupContents contents = records.load(pg);
+            if (!payloads.isAllForced()) {
+                payloads.force(); // the caller takes what it loads as durable
+            }
+            return contents;
+        });
     }
 
     private interface Lookup<T> {
-        T run() throws RocksDBException;
+        T run() throws RocksDBException, IOException;
     }
 
     /** On a reader thread, so that {@link #close} cannot free what it uses. */
@@ -437,7 +447,7 @@ public final class RocksDevice implements ChunkDevice {
                             try {
                                 backlog.apply();
                                 result.complete(lookup.run());
-                            } catch (RocksDBException | RuntimeException | Error e) {
+                            } catch (RocksDBException | IOException | RuntimeException | Error e) {
                                 failure.set("the log or state cannot be read: " + e, e);
                                 result.completeExceptionally(
                                         new DeviceException(
@@ -657,7 +667,7 @@ public final class RocksDevice implements ChunkDevice {
     public void close() {
         Thread caller = Thread.currentThread();
         Check.argument(
-                caller != writeThread && !readThreads.isOneOfThem(caller),
+                caller != writeThread && !syncThread.is(caller) && !readThreads.isOneOfThem(caller),
                 "a device cannot be closed by a callback on its own thread");
         if (former != null) {
             former.close();

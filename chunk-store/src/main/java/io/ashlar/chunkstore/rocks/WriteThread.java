@@ -18,7 +18,9 @@ import org.rocksdb.Snapshot;
  * The one thread that writes to a device. What arrived while it waited for the disk becomes one
  * commit: payloads and a record in the device's file, and one flush for both. Then readers see it,
  * it joins the {@link IndexBacklog}, and the callbacks are handed to their executors, in order. A
- * commit of which all may be cached goes without the flush.
+ * commit of which all may be cached goes without the flush. While more writes are queued, the flush
+ * and the callbacks are left to the {@link SyncThread}; readers may then see a commit before it is
+ * durable.
  */
 final class WriteThread implements Runnable {
     /** What a power cut may undo; then the next commit is forced, whatever it wants. */
@@ -43,10 +45,18 @@ final class WriteThread implements Runnable {
     private final Checkpoints checkpoints;
     private final Failure failure;
     private final IndexGate gate;
+    private final SyncThread syncThread;
+    private final boolean overlaps;
 
     private final List<WriteResult> results = new ArrayList<>();
     private long cachedBytes;
 
+    /** Whether the present commit's fsync is left to the {@link SyncThread}. */
+    private boolean isSyncDeferred;
+
+    /**
+     * @param overlaps whether a commit may begin before the last one's fsync has ended
+     */
     WriteThread(
             DeviceQueue queue,
             RocksStore store,
@@ -63,7 +73,11 @@ final class WriteThread implements Runnable {
             DroppedGroups dropped,
             Checkpoints checkpoints,
             Failure failure,
-            IndexGate gate) {
+            IndexGate gate,
+            SyncThread syncThread,
+            boolean overlaps) {
+        this.syncThread = syncThread;
+        this.overlaps = overlaps;
         this.queue = queue;
         this.store = store;
         this.payloads = payloads;
@@ -90,26 +104,40 @@ final class WriteThread implements Runnable {
             while (true) {
                 queue.nextWrites(group);
                 if (group.isEmpty()) {
+                    syncThread.close();
                     forceRest();
                     return;
                 }
                 while (!group.isEmpty()) {
                     List<PendingWrite> done = group.subList(0, commit(batch, group));
-                    for (int i = 0; i < done.size(); i++) {
-                        WriteResult result = failure.isSet() ? failure.result() : results.get(i);
-                        PendingWrite write = done.get(i);
-                        callbacks.add(write.executor(), () -> write.done().accept(result));
-                    }
-                    callbacks.flush();
+                    answer(done, callbacks);
                     done.clear();
                 }
             }
         }
     }
 
+    private void answer(List<PendingWrite> writes, Callbacks callbacks) {
+        List<SyncThread.Answer> answers = new ArrayList<>(writes.size());
+        long bytes = 0;
+        for (int i = 0; i < writes.size(); i++) {
+            PendingWrite write = writes.get(i);
+            WriteResult result = failure.isSet() ? failure.result() : results.get(i);
+            answers.add(new SyncThread.Answer(write.executor(), write.done(), result));
+            bytes += write.bytes();
+        }
+        if (isSyncDeferred || syncThread.isBusy()) {
+            syncThread.add(answers, bytes, isSyncDeferred);
+        } else {
+            SyncThread.deliver(answers, callbacks, failure);
+            callbacks.flush();
+        }
+    }
+
     /** Writes as many of the first ones as belong in one commit; tells how many these are. */
     private int commit(Batch batch, List<PendingWrite> group) {
         results.clear();
+        isSyncDeferred = false;
         try {
             if (!failure.isSet()) {
                 if (gauge.isOld()) {
@@ -187,10 +215,17 @@ final class WriteThread implements Runnable {
         boolean isCached = true;
         for (PendingWrite write : group) {
             cachedBytes += write.bytes();
-            isCached &= write.cached() && !write.drops();
+            isCached &= write.cached();
         }
-        if (!isCached || cachedBytes > CACHED_BYTES_MAX || gate.isForcing()) {
+        if (group.getFirst().drops() || gate.isForcing()) {
             force();
+        } else if (!isCached || cachedBytes > CACHED_BYTES_MAX) {
+            isSyncDeferred = overlaps && (syncThread.isBusy() || queue.writeBytes() > 0);
+            if (isSyncDeferred) {
+                cachedBytes = 0; // later answers wait for this fsync
+            } else {
+                force();
+            }
         }
     }
 

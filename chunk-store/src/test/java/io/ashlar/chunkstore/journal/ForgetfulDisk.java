@@ -44,6 +44,7 @@ final class ForgetfulDisk implements PageFile {
     private long pages;
     private boolean isFull;
     private volatile @Nullable Runnable beforeFailure;
+    private @Nullable Runnable duringForce;
 
     ForgetfulDisk() {
         this(new Power());
@@ -85,6 +86,16 @@ final class ForgetfulDisk implements PageFile {
         }
         since.forEach((page, versions) -> stable.put(page, versions.getLast()));
         since.clear();
+        Runnable concurrent = duringForce;
+        duringForce = null;
+        if (concurrent != null) {
+            concurrent.run();
+        }
+    }
+
+    /** The action runs within the next force, which does not cover what the action writes. */
+    void duringNextForce(Runnable action) {
+        duringForce = action;
     }
 
     @Override

@@ -266,6 +266,40 @@ class PayloadStoreTest {
         assertThat(mapsUsed).isGreaterThan(10);
     }
 
+    /** An fsync covers no commit that is made while it runs, and its marker damages none. */
+    @Test
+    void commitsMayOverlapAnFsync() throws IOException {
+        RandomSource random = RandomSource.seeded(11);
+        pages = 2 * BLOCKS;
+        PayloadStore.create(disk, TAG, JOURNAL_PAGES);
+        for (int round = 0; round < 200; round++) {
+            PayloadStore store = open();
+            verify(store, "round " + round);
+            checkpoint(store, 2);
+            commit(store, random, false);
+            int covered = states.size() - 1;
+            disk.duringNextForce(() -> {
+                try {
+                    commit(store, random, false);
+                    commit(store, random, false);
+                } catch (IOException e) {
+                    throw new AssertionError(e);
+                }
+            });
+            store.force();
+            assertThat(store.isAllForced()).isFalse();
+            states.subList(0, covered).clear();
+            if (round % 2 == 0) {
+                commit(store, random, true);
+            }
+            disk.cutPower(random);
+            for (int part = 0; part < 2; part++) {
+                memory.get(part).clear();
+                memory.get(part).putAll(files.get(part));
+            }
+        }
+    }
+
     /** Somebody who looked a page up reads what was in it then, whatever is written meanwhile. */
     @Test
     void pagesAreNotWrittenAnewUnderAReader() throws IOException {
