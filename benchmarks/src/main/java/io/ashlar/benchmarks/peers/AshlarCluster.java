@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -30,6 +30,8 @@ final class AshlarCluster {
     private static final int NVME_PORT = 4420 + PORT_OFFSET;
     private static final int API_PORT = 7480 + PORT_OFFSET;
     private static final String HEAP_TAKEN = "ashlar_heap_taken_bytes_total ";
+    private static final String COPIED = "ashlar_groups_copied_bytes_total ";
+    private static final String LEARNERS = "ashlar_groups_learners_total ";
 
     /** The first start of a build may make the nodes' cache. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
@@ -201,29 +203,33 @@ final class AshlarCluster {
                         "+"));
     }
 
-    /**
-     * Restarts the last node with an empty disk.
-     *
-     * @return the time from when it is up until all groups are healthy
-     */
-    Duration rebuildNode() {
-        String device = lastNode(status()).path("devices").path(0).path("id").asString();
+    /** What was copied to an empty node, and the time from its first request until all was well. */
+    record Rebuild(long bytes, Duration duration) {}
+
+    /** Restarts the last node with an empty disk, and waits until all groups are healthy. */
+    Rebuild rebuildNode() {
+        JsonNode last = status().path("nodes").path(NODES - 1);
+        String device = last.path("devices").path(0).path("id").asString();
         place.run(STOP_LIMIT, onLastNode("stop-node"));
         replaceDisk(directory.resolve("node" + NODES).resolve("data"), device);
-        awaitStatus("the node is down", status -> !isLastNodeUp(status) && !isHealthy(status));
+        await("no group is healthy", () -> groups().path("healthy").asInt() == 0);
         evictPageCache();
+        long copied = metric(COPIED, NODES - 1);
+        long learners = metric(LEARNERS, NODES - 1);
         Process start = place.start("start-node", onLastNode("start-node"));
-        awaitStatus(
-                "the node is up",
-                status -> {
+        await(
+                "the rebuild begins",
+                () -> {
                     if (!start.isAlive() && start.exitValue() != 0) {
                         throw new BenchmarkException(place.said("start-node"));
                     }
-                    return isLastNodeUp(status);
+                    return metric(LEARNERS, NODES - 1) > learners;
                 });
         long begun = System.nanoTime();
-        awaitStatus("the node is rebuilt", AshlarCluster::isHealthy);
-        return Duration.ofNanos(System.nanoTime() - begun);
+        int total = groups().path("total").asInt();
+        await("all groups are healthy", () -> groups().path("healthy").asInt() == total);
+        Duration duration = Duration.ofNanos(System.nanoTime() - begun);
+        return new Rebuild(metric(COPIED, NODES - 1) - copied, duration);
     }
 
     /** Empties a data directory, and confirms as an operator does that it is a new disk. */
@@ -237,26 +243,16 @@ final class AshlarCluster {
                 program, "dev", verb, Integer.toString(NODES), "--dir", directory.toString());
     }
 
-    private void awaitStatus(String what, Predicate<JsonNode> condition) {
-        Workplace.await(
-                what, START_LIMIT, () -> condition.test(status()), () -> status().toString());
+    private void await(String what, BooleanSupplier condition) {
+        Workplace.await(what, START_LIMIT, condition, () -> groups().toString());
     }
 
     private JsonNode status() {
         return request("GET", "/v1/status", Map.of());
     }
 
-    private static boolean isLastNodeUp(JsonNode status) {
-        return lastNode(status).path("up").asBoolean();
-    }
-
-    private static JsonNode lastNode(JsonNode status) {
-        return status.path("nodes").path(NODES - 1);
-    }
-
-    private static boolean isHealthy(JsonNode status) {
-        JsonNode groups = status.path("placementGroups");
-        return groups.path("healthy").asInt() == groups.path("total").asInt();
+    private JsonNode groups() {
+        return status().path("placementGroups");
     }
 
     private long pid(int node) {
@@ -270,18 +266,22 @@ final class AshlarCluster {
 
     /** What all nodes together have taken of their heaps since they were started, freed or not. */
     long heapTakenBytes() {
+        return metric(HEAP_TAKEN, NODES);
+    }
+
+    /** The sum of a counter over the first so many nodes. */
+    private long metric(String name, int nodes) {
         long sum = 0;
-        for (int node = 1; node <= NODES; node++) {
+        for (int node = 1; node <= nodes; node++) {
             String metrics = send(node, "GET", "/metrics", Map.of());
             sum +=
                     (long)
                             metrics.lines()
-                                    .filter(line -> line.startsWith(HEAP_TAKEN))
+                                    .filter(line -> line.startsWith(name))
                                     .mapToDouble(line ->
-                                            Double.parseDouble(line.substring(HEAP_TAKEN.length())))
+                                            Double.parseDouble(line.substring(name.length())))
                                     .findFirst()
-                                    .orElseThrow(() ->
-                                            new BenchmarkException("no metric " + HEAP_TAKEN));
+                                    .orElseThrow(() -> new BenchmarkException("no metric " + name));
         }
         return sum;
     }

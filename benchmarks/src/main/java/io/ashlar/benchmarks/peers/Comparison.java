@@ -84,14 +84,13 @@ final class Comparison {
         return new Meter(place, subject.store).of(() -> initiator.run(lun, row.load(), seconds));
     }
 
-    /**
-     * Measures how fast a node that has lost its disk gets its replicas back.
-     *
-     * @param bytes of data in the cluster
-     */
-    void rebuild(Subject subject, AshlarCluster cluster, long bytes) {
-        double seconds = cluster.rebuildNode().toNanos() / 1e9;
-        var copied = new Initiator.Report(bytes >> 20, bytes, seconds, 0, 0, 0, 0, 0, 0);
+    /** Measures how fast a node that has lost its disk gets its replicas back. */
+    void rebuild(Subject subject, AshlarCluster cluster) {
+        AshlarCluster.Rebuild rebuild = cluster.rebuildNode();
+        double seconds = rebuild.duration().toNanos() / 1e9;
+        var copied =
+                new Initiator.Report(
+                        rebuild.bytes() >> 20, rebuild.bytes(), seconds, 0, 0, 0, 0, 0, 0);
         var measured = new Measurement(copied, seconds, 0, 0, -1, -1, 0);
         figures.put(subject.contestant, version(subject), Row.REBUILD, measured);
         say(

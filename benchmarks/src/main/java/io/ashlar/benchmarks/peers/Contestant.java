@@ -61,7 +61,7 @@ enum Contestant {
     boolean runs(Row row) {
         return switch (this) {
             case ASHLAR, BASELINE -> true;
-            case NVME -> row.isSteadyLoad();
+            case NVME -> row.isSteadyLoad() && row != Row.AGED_256K_8; // iSCSI has the first pass
             case REPLICATED, ENCRYPTED -> row.isSteadyLoad() && !row.isUncached();
             case FLOOR -> row.isSteadyLoad() && (row.isUncached() || row.load().isWrite());
             case CEPH, TGT -> row == Row.IDLE || (row.isSteadyLoad() && !row.isUncached());

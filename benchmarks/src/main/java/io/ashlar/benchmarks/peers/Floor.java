@@ -14,6 +14,10 @@ final class Floor implements Store {
             List.of("127.99.3.11", "127.99.3.12", "127.99.3.13");
     private static final int PORT = 15261;
     private static final int RING_MEBIBYTES = 128;
+
+    /** The other stores end a pass early, at the end of the volume; fio does not. */
+    private static final int READ_SECONDS_MAX = 4;
+
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
     private final Workplace place;
@@ -61,7 +65,13 @@ final class Floor implements Store {
         List<String> target = List.of("--ioengine=libaio", "--direct=1", name);
         Load random = new Load("randread", load.bytes(), load.depth());
         Measurement measured =
-                new Meter(place, this).of(() -> Fio.run(place, target, random, seconds));
+                new Meter(place, this)
+                        .of(() ->
+                                Fio.run(
+                                        place,
+                                        target,
+                                        random,
+                                        Math.min(seconds, READ_SECONDS_MAX)));
         return new Measurement(
                 measured.load(),
                 measured.seconds(),

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
 final class PeersBenchmark implements Runnable {
     private static final String DEMO = "demo";
     private static final int FIRST_SECONDS = 12;
+    private static final int WHOLE_PASS_SECONDS = 120;
     private static final int SHORT_WARM_UP_SECONDS = 12;
 
     @Option(
@@ -43,7 +44,8 @@ final class PeersBenchmark implements Runnable {
             paramLabel = "ROW",
             description =
                     "Of write-4k-1, write-4k-32, read-4k-1, read-4k-32, write-256k-8, read-256k-8,"
-                            + " uncached-4k-32, aged-256k-8, rebuild, first and idle; default: all.")
+                            + " uncached-4k-32, aged-256k-8, reread-256k-8,"
+                            + " rebuild, first and idle; default: all.")
     private List<String> rows = Arrays.stream(Row.values()).map(Row::id).toList();
 
     @Option(
@@ -123,7 +125,12 @@ final class PeersBenchmark implements Runnable {
         } else if (contestants.contains(Contestant.BASELINE)) {
             throw new BenchmarkException("the store 'baseline' needs --baseline DIR");
         }
-        List<Row> wanted = rows.stream().map(Row::of).distinct().sorted().toList();
+        Set<Row> chosen = EnumSet.noneOf(Row.class);
+        rows.forEach(id -> chosen.add(Row.of(id)));
+        if (chosen.contains(Row.REREAD_256K_8)) {
+            chosen.add(Row.AGED_256K_8);
+        }
+        List<Row> wanted = List.copyOf(chosen);
         Figures figures =
                 new Figures(
                         home.resolve("benchmarks/target")
@@ -202,8 +209,10 @@ final class PeersBenchmark implements Runnable {
         for (Row row : loads) {
             if (row == Row.AGED_256K_8) {
                 clusters.forEach(cluster -> initiator.age(cluster.volume(DEMO).lun()));
+                comparison.measure(subjects, row, 1, WHOLE_PASS_SECONDS);
+            } else {
+                comparison.measure(subjects, row, rounds, seconds);
             }
-            comparison.measure(subjects, row, rounds, seconds);
         }
         for (Subject subject : subjects) {
             AshlarCluster cluster = subject.cluster();
@@ -215,14 +224,7 @@ final class PeersBenchmark implements Runnable {
             if (cluster != null
                     && wanted.contains(Row.REBUILD)
                     && subject.contestant().runs(Row.REBUILD)) {
-                long filled =
-                        1
-                                + subjects.stream()
-                                        .filter(one ->
-                                                one.cluster() == cluster
-                                                        && hasOwnVolume(one.contestant()))
-                                        .count();
-                comparison.rebuild(subject, cluster, (filled * mebibytes) << 20);
+                comparison.rebuild(subject, cluster);
             }
             if (cluster != null && volumes > 0 && subject.contestant().runs(Row.IDLE)) {
                 for (int i = 1; i <= volumes; i++) {

@@ -18,10 +18,17 @@ enum Row {
             new Load("readonce", 4096, 32),
             0,
             0),
-    /** After every block was overwritten once, in random order. */
+    /** The first pass after every block was overwritten once, in random order. */
     AGED_256K_8(
             "aged-256k-8",
             "random read 256 KiB, 8, aged, not cached",
+            new Load("readonce", 256 << 10, 8),
+            0,
+            0),
+    /** Later passes, since a store may defragment what was read. */
+    REREAD_256K_8(
+            "reread-256k-8",
+            "random read 256 KiB, 8, aged, not cached, again",
             new Load("readonce", 256 << 10, 8),
             0,
             0),
@@ -91,7 +98,7 @@ enum Row {
             case WRITE_4K_1, WRITE_4K_32 -> 0.6;
             case WRITE_256K_8 -> 1;
             case UNCACHED_4K_32 -> 0.5;
-            case AGED_256K_8 -> 0.7;
+            case AGED_256K_8, REREAD_256K_8 -> 0.7;
             default -> 0;
         };
     }
