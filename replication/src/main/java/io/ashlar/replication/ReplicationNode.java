@@ -19,6 +19,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.client.GroupClients;
 import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.replication.group.lead.RequestOrigin;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
@@ -28,6 +29,7 @@ import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.LeaseMessage;
 import io.ashlar.replication.wire.RequestMessage;
@@ -659,11 +661,24 @@ public final class ReplicationNode implements BlockGroups {
 
         @Override
         public void receive(ProcessId from, PeerMessage message) {
-            GroupMessage groupMessage = (GroupMessage) message;
+            GroupMessage groupMessage =
+                    message instanceof PrepareByReference reference
+                            ? resolve(reference)
+                            : (GroupMessage) message;
             Slot slot = slots.get(groupMessage.pg());
             if (slot != null) {
                 slot.shard.execute(() -> slot.group.onMessage(from, groupMessage));
             }
+        }
+
+        /** The Prepare that a reference stands for; the reference itself if its request is gone. */
+        private GroupMessage resolve(PrepareByReference reference) {
+            return reference.incarnation() == environment.self().incarnation()
+                            && clients.outstanding(reference.requestId())
+                                    instanceof PgRequest.Write write
+                            && reference.matches(write)
+                    ? reference.with(write)
+                    : reference;
         }
 
         @Override
@@ -720,8 +735,10 @@ public final class ReplicationNode implements BlockGroups {
             if (slot == null) {
                 answer.accept(Optional.empty());
             } else {
-                slot.shard.execute(
-                        () -> slot.group.onRequest(request.leadEpoch(), request.request(), answer));
+                RequestOrigin origin = new RequestOrigin(from, request.requestId());
+                slot.shard.execute(() ->
+                        slot.group.onRequest(
+                                request.leadEpoch(), request.request(), origin, answer));
             }
         }
 

@@ -57,15 +57,18 @@ final class ScriptedVolume {
     }
 
     Payload write(NodeId by, long chunk) {
+        PgRequest.Write write = writeOf(chunk);
+        assertThat(submit(by, write)).isInstanceOf(PgReply.Done.class);
+        return write.data();
+    }
+
+    PgRequest.Write writeOf(long chunk) {
         byte[] bytes = new byte[Sizes.BLOCK_BYTES];
         Arrays.fill(bytes, (byte) 7);
         Payload data = Payload.of(bytes);
         int[] checksums = Blocks.checksummed(data).checksums();
-        PgRequest write =
-                new PgRequest.Write(
-                        groupOf(chunk), volume.accessEpoch(), chunk(chunk), 0, data, checksums);
-        assertThat(submit(by, write)).isInstanceOf(PgReply.Done.class);
-        return data;
+        return new PgRequest.Write(
+                groupOf(chunk), volume.accessEpoch(), chunk(chunk), 0, data, checksums);
     }
 
     PgReply read(NodeId by, long chunk) {

@@ -14,7 +14,8 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.wire.RequestMessage.GroupRequest;
 import io.ashlar.replication.wire.RequestMessage.GroupResponse;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,10 @@ final class GroupClient implements BlockGroups {
 
     private final Shard shard;
     private final PeerTransport transport;
-    private final TreeMap<Long, Outstanding> outstanding = new TreeMap<>();
+
+    /** Changed by the shard only; {@link #outstanding(long)} reads it from any thread. */
+    private final Map<Long, Outstanding> outstanding = new ConcurrentSkipListMap<>();
+
     private final int clientCount;
     private ControlState view;
     private long nextId;
@@ -91,6 +95,14 @@ final class GroupClient implements BlockGroups {
             outstanding.put(item.id, item);
             send(item);
         }
+    }
+
+    /**
+     * Any thread: the request of an id, until it is answered or some time after it is cancelled.
+     */
+    @Nullable PgRequest outstanding(long requestId) {
+        Outstanding item = outstanding.get(requestId);
+        return item == null ? null : item.request;
     }
 
     /** Sends to the present primary; if that cannot be, the timer or a new stream tries again. */

@@ -14,6 +14,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The clients of a process, one for each of its loops: what a volume asks of groups is kept by the
@@ -48,6 +49,11 @@ public final class GroupClients implements BlockGroups {
     @Override
     public Shard.Cancellable submit(PgRequest request, Shard shard, Consumer<PgReply> done) {
         return byShard.getOrDefault(shard, clients.getFirst()).submit(request, shard, done);
+    }
+
+    /** See {@link GroupClient#outstanding(long)}. */
+    public @Nullable PgRequest outstanding(long requestId) {
+        return clients.get(Math.floorMod(requestId, clients.size())).outstanding(requestId);
     }
 
     /** An answer to one of them. */

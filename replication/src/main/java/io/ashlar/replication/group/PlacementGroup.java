@@ -22,6 +22,7 @@ import io.ashlar.replication.group.follow.Follower;
 import io.ashlar.replication.group.follow.NearReads;
 import io.ashlar.replication.group.lead.Membership;
 import io.ashlar.replication.group.lead.Primary;
+import io.ashlar.replication.group.lead.RequestOrigin;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.group.replica.Proposals;
@@ -29,6 +30,7 @@ import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.Leave;
 import io.ashlar.replication.group.upkeep.ScrubRecord;
+import io.ashlar.replication.wire.ForwardMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.List;
@@ -500,6 +502,16 @@ public final class PlacementGroup {
                     follower.onPrepare(from, prepare);
                 }
             }
+            // One that could be resolved arrives as a Prepare.
+            case ForwardMessage.PrepareByReference unresolved ->
+                    environment
+                            .transport()
+                            .send(
+                                    Lane.DATA,
+                                    from.node(),
+                                    new ForwardMessage.DataMissing(id, unresolved.leadEpoch()));
+            case ForwardMessage.DataMissing missing ->
+                    withPrimary(lead -> lead.onDataMissing(from, missing));
             case GroupMessage.ReconcileRequest request -> {
                 if (adopts(request.epoch(), -1)) {
                     follower.onReconcileRequest(from, request);
@@ -606,7 +618,11 @@ public final class PlacementGroup {
      * A request of an owner, meant for one lead. Without a reply: this process does not lead under
      * it.
      */
-    public void onRequest(long leadEpoch, PgRequest request, Consumer<Optional<PgReply>> answer) {
+    public void onRequest(
+            long leadEpoch,
+            PgRequest request,
+            RequestOrigin origin,
+            Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();
         Primary lead = primary;
         boolean meant =
@@ -616,7 +632,7 @@ public final class PlacementGroup {
         if (lead == null || !meant) {
             answer.accept(Optional.empty());
         } else {
-            lead.requests().submit(request, answer);
+            lead.requests().submit(request, origin, answer);
         }
     }
 

@@ -35,6 +35,7 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.Lend,
                 GroupMessage.Recall,
                 GroupMessage.Returned,
+                ForwardMessage,
                 ScrubMessage {
     int FIRST_TYPE = 0x0101;
     int LAST_TYPE = ScrubMessage.LAST_TYPE;
@@ -730,6 +731,9 @@ public sealed interface GroupMessage extends PeerMessage
             case Lend.TYPE -> Lend.decode(in);
             case Recall.TYPE -> Recall.decode(in);
             case Returned.TYPE -> Returned.decode(in);
+            case ForwardMessage.PrepareByReference.TYPE ->
+                    ForwardMessage.PrepareByReference.decode(in);
+            case ForwardMessage.DataMissing.TYPE -> ForwardMessage.DataMissing.decode(in);
             default -> ScrubMessage.decode(type, in);
         };
     }

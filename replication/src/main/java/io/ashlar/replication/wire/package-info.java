@@ -23,6 +23,8 @@
  * 0x0111 Lend              primary → member         yes
  * 0x0112 Recall            primary → member         no more
  * 0x0113 Returned          member → primary         I answer none
+ * 0x0114 PrepareByReference primary → member        an entry whose data is that of your own request
+ * 0x0115 DataMissing       member → primary         I no longer have that request: send the data
  * 0x0118 Resign            primary → member         I lead no more: my device has failed
  * 0x0120 ListChunks        primary → member         which chunks have you, for scrub
  * 0x0121 Chunks            member → primary         those

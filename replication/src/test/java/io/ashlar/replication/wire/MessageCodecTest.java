@@ -62,6 +62,8 @@ class MessageCodecTest {
                 new GroupMessage.Prepare(PG, 5, 4, 90, 98, WRITE, blocks(), false),
                 new GroupMessage.Prepare(PG, 5, 4, 90, 98, TRIM, none, true),
                 new GroupMessage.Prepare(PG, 5, 4, 90, 98, MARKED, blocks(), true),
+                new ForwardMessage.PrepareByReference(PG, 5, 4, 90, 98, WRITE, true, 7, 12),
+                new ForwardMessage.DataMissing(PG, 4),
                 new GroupMessage.PrepareAck(PG, 5, 4, 99, 100, false),
                 new GroupMessage.ReconcileRequest(PG, 5, 5, 0x1234567890L, 98),
                 new GroupMessage.ReconcileReply(PG, 5, 5, 100, List.of(WRITE, TRIM)),

@@ -9,6 +9,8 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,7 +52,7 @@ final class Members {
 
     private final GroupContext group;
     private final GroupEnvironment environment;
-    private final SortedMap<NodeId, Fellow> fellows = new TreeMap<>();
+    private final NavigableMap<NodeId, Fellow> fellows = new TreeMap<>();
 
     Members(GroupContext group, GroupEnvironment environment) {
         this.group = group;
@@ -78,8 +80,8 @@ final class Members {
         }
     }
 
-    Set<NodeId> nodes() {
-        return fellows.keySet();
+    NavigableSet<NodeId> nodes() {
+        return fellows.navigableKeySet();
     }
 
     Collection<Fellow> all() {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** One request on its way. {@code answered} guards against two answers. */
 final class OwnerRequest {
     final PgRequest what;
+    final RequestOrigin origin;
 
     /** The blocks that it is about; null if it is about a volume or the group. */
     final @Nullable BlockRange range;
@@ -33,8 +34,13 @@ final class OwnerRequest {
      * @param isOfHost whether a host waits for it if it is about blocks
      */
     OwnerRequest(
-            PgRequest what, Consumer<Optional<PgReply>> answer, long cameNanos, boolean isOfHost) {
+            PgRequest what,
+            RequestOrigin origin,
+            Consumer<Optional<PgReply>> answer,
+            long cameNanos,
+            boolean isOfHost) {
         this.what = what;
+        this.origin = origin;
         this.range = rangeOf(what);
         this.answer = answer;
         this.cameNanos = cameNanos;

@@ -33,6 +33,8 @@ import io.ashlar.replication.group.upkeep.Scrub;
 import io.ashlar.replication.group.upkeep.ScrubRecord;
 import io.ashlar.replication.group.upkeep.Sweep;
 import io.ashlar.replication.group.upkeep.Upkeep;
+import io.ashlar.replication.wire.ForwardMessage.DataMissing;
+import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.GroupMessage.CommitNote;
 import io.ashlar.replication.wire.GroupMessage.Prepare;
@@ -468,7 +470,7 @@ public final class Primary implements Lead {
             Blocks blocks,
             List<CompareMark> holding,
             @Nullable Consumer<PgReply> reply) {
-        append(kind, range, blocks, holding, false, reply);
+        append(kind, range, blocks, holding, false, null, reply);
     }
 
     /**
@@ -481,7 +483,21 @@ public final class Primary implements Lead {
             Blocks blocks,
             List<CompareMark> holding,
             Consumer<PgReply> reply) {
-        append(kind, range, blocks, holding, mayCache(range.chunk().volume()), reply);
+        append(kind, range, blocks, holding, mayCache(range.chunk().volume()), null, reply);
+    }
+
+    /**
+     * The same for whole blocks.
+     *
+     * @param origin the request that has exactly these blocks, if there is one
+     */
+    void writeWhole(
+            BlockRange range,
+            Blocks blocks,
+            @Nullable RequestOrigin origin,
+            Consumer<PgReply> reply) {
+        boolean cached = mayCache(range.chunk().volume());
+        append(LogEntry.Kind.WRITE, range, blocks, List.of(), cached, origin, reply);
     }
 
     private boolean mayCache(VolumeId volume) {
@@ -517,6 +533,7 @@ public final class Primary implements Lead {
                 Blocks.checksummed(Payload.EMPTY),
                 marks.of(range),
                 !environment.rules().has(Rule.FLUSH_FORCES),
+                null,
                 _ -> reply.accept(PgReply.DONE)); // also where the group takes no writes
     }
 
@@ -530,6 +547,7 @@ public final class Primary implements Lead {
             Blocks blocks,
             List<CompareMark> holding,
             boolean cached,
+            @Nullable RequestOrigin origin,
             @Nullable Consumer<PgReply> reply) {
         LogEntry entry = new LogEntry(config.epoch(), nextSequence++, kind, range, holding);
         marks.onAppend(entry);
@@ -557,8 +575,29 @@ public final class Primary implements Lead {
                     tryCommit();
                 });
         Prepare prepare = prepare(item);
-        environment.transport().sendToAll(Lane.DATA, members.nodes(), prepare);
+        sendToMembers(prepare, origin);
         teaching.onAppend(prepare);
+    }
+
+    /** A member that sent the data itself gets a reference to its request instead. */
+    private void sendToMembers(Prepare prepare, @Nullable RequestOrigin origin) {
+        if (origin == null || !members.isSound(origin.process())) {
+            environment.transport().sendToAll(Lane.DATA, members.nodes(), prepare);
+            return;
+        }
+        ProcessId sender = origin.process();
+        NodeId node = sender.node();
+        environment.transport().sendToAll(Lane.DATA, members.nodes().headSet(node, false), prepare);
+        send(node, PrepareByReference.of(prepare, sender.incarnation(), origin.requestId()));
+        environment.transport().sendToAll(Lane.DATA, members.nodes().tailSet(node, false), prepare);
+    }
+
+    /** A member could not resolve a reference, and has ignored every entry since. */
+    public void onDataMissing(ProcessId from, DataMissing missing) {
+        Members.Fellow member = members.on(from.node());
+        if (missing.leadEpoch() == leadEpoch && member != null && member.process.equals(from)) {
+            resend(member);
+        }
     }
 
     private Prepare prepare(Pending item) {

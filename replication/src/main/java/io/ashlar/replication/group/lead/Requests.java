@@ -114,10 +114,10 @@ public final class Requests {
      * Takes a request. {@code answer} gets its reply, or nothing if this process does not lead any
      * more.
      */
-    public void submit(PgRequest what, Consumer<Optional<PgReply>> answer) {
+    public void submit(PgRequest what, RequestOrigin origin, Consumer<Optional<PgReply>> answer) {
         group.stir();
         OwnerRequest request =
-                new OwnerRequest(what, answer, environment.clock().nanos(), isOfHost(what));
+                new OwnerRequest(what, origin, answer, environment.clock().nanos(), isOfHost(what));
         if (request.isForHost) {
             environment.copies().requestBegan();
         }
@@ -401,11 +401,11 @@ public final class Requests {
                         Blocks blocks =
                                 request.cipher.seal(
                                         range, new Blocks(write.data(), write.checksums()));
-                        primary.write(
-                                LogEntry.Kind.WRITE,
+                        boolean isAsSent = request.cipher == BlockCipher.NONE;
+                        primary.writeWhole(
                                 range,
                                 blocks,
-                                List.of(),
+                                isAsSent ? request.origin : null,
                                 reply -> finish(request, reply));
                         gate.release(range);
                     } else {

@@ -1,0 +1,6 @@
+package io.ashlar.replication.group.lead;
+
+import io.ashlar.common.ProcessId;
+
+/** The process that sent a request, and the id under which it keeps it until it is answered. */
+public record RequestOrigin(ProcessId process, long requestId) {}

@@ -1,0 +1,117 @@
+package io.ashlar.replication.wire;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.common.PgId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.Wire;
+import io.ashlar.replication.PgRequest;
+import io.netty.buffer.ByteBuf;
+
+/**
+ * Spares a member the data of a write that it has itself forwarded to the primary
+ * (docs/protocol.md, "Forwarded writes").
+ */
+public sealed interface ForwardMessage extends GroupMessage {
+    /**
+     * A {@link Prepare} whose data is that of one of the receiver's own requests.
+     *
+     * @param incarnation of the process that sent the request
+     * @param requestId as in its {@link RequestMessage.GroupRequest}
+     */
+    record PrepareByReference(
+            PgId pg,
+            long epoch,
+            long leadEpoch,
+            long leadFirstSequence,
+            long committed,
+            LogEntry entry,
+            boolean cached,
+            long incarnation,
+            long requestId)
+            implements ForwardMessage {
+        static final int TYPE = 0x0114;
+
+        public static PrepareByReference of(Prepare prepare, long incarnation, long requestId) {
+            return new PrepareByReference(
+                    prepare.pg(),
+                    prepare.epoch(),
+                    prepare.leadEpoch(),
+                    prepare.leadFirstSequence(),
+                    prepare.committed(),
+                    prepare.entry(),
+                    prepare.cached(),
+                    incarnation,
+                    requestId);
+        }
+
+        /** Whether a write has exactly the blocks of the entry. */
+        public boolean matches(PgRequest.Write write) {
+            return entry.kind() == LogEntry.Kind.WRITE
+                    && write.pg().equals(pg)
+                    && write.chunk().equals(entry.range().chunk())
+                    && write.offset() == entry.range().first() * Sizes.BLOCK_BYTES
+                    && write.data().length() == entry.range().count() * Sizes.BLOCK_BYTES;
+        }
+
+        /** The message that this one stands for, given a write that {@link #matches}. */
+        public Prepare with(PgRequest.Write write) {
+            Blocks blocks = new Blocks(write.data(), write.checksums());
+            return new Prepare(
+                    pg, epoch, leadEpoch, leadFirstSequence, committed, entry, blocks, cached);
+        }
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            Codec.writePg(out, pg);
+            out.writeLong(epoch).writeLong(leadEpoch);
+            out.writeLong(leadFirstSequence).writeLong(committed);
+            Codec.writeEntry(out, entry, cached);
+            out.writeLong(incarnation).writeLong(requestId);
+        }
+
+        static PrepareByReference decode(ByteBuf in) {
+            PgId pg = Codec.readPg(in);
+            long epoch = Wire.readLong(in);
+            long leadEpoch = Wire.readLong(in);
+            long leadFirstSequence = Wire.readLong(in);
+            long committed = Wire.readLong(in);
+            boolean cached = Codec.mayBeCached(in);
+            return new PrepareByReference(
+                    pg,
+                    epoch,
+                    leadEpoch,
+                    leadFirstSequence,
+                    committed,
+                    Codec.readEntry(in, cached),
+                    cached,
+                    Wire.readLong(in),
+                    Wire.readLong(in));
+        }
+    }
+
+    /** The member no longer has the request that an entry referred to. */
+    record DataMissing(PgId pg, long leadEpoch) implements ForwardMessage {
+        static final int TYPE = 0x0115;
+
+        @Override
+        public int type() {
+            return TYPE;
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            Codec.writePg(out, pg);
+            out.writeLong(leadEpoch);
+        }
+
+        static DataMissing decode(ByteBuf in) {
+            return new DataMissing(Codec.readPg(in), Wire.readLong(in));
+        }
+    }
+}
