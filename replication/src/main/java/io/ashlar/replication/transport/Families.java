@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The message families of a lane. Any thread; what they throw is a bug, and told as one. */
 final class Families {
-    private final List<MessageFamily> families;
+    private final MessageFamily[] families;
     private final Consumer<Throwable> onBug;
 
     Families(List<MessageFamily> families, Consumer<Throwable> onBug) {
-        this.families = List.copyOf(families);
+        this.families = families.toArray(MessageFamily[]::new);
         this.onBug = onBug;
     }
 

@@ -213,10 +213,10 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
         releasePartial();
     }
 
-    /** Writes a sealed frame, which this takes over, in order but without a flush. */
-    final void writeFrame(ByteBuf frame) {
-        PeerFrame.stamp(frame, nextOut++);
-        channel().write(frame, channel().voidPromise());
+    /** Writes one or more sealed frames, which this takes over, in order but without a flush. */
+    final void writeFrame(ByteBuf frames) {
+        nextOut = PeerFrame.stampAll(frames, nextOut);
+        channel().write(frames, channel().voidPromise());
     }
 
     /** Once a second. */

@@ -56,14 +56,13 @@ final class OutgoingStream {
         return standing != null;
     }
 
-    /** Any thread. Takes over a sealed frame; false if it will not be sent. */
+    /** Any thread. Borrows a sealed frame; false if it will not be sent. */
     boolean send(ByteBuf frame) {
         Standing now = standing;
         if (now == null) {
-            frame.release();
             return false;
         }
-        return switch (now.queue.submit(frame)) {
+        return switch (now.queue.offer(frame)) {
             case QUEUED -> true;
             case WAKE -> tellLoop(now.connection::drain);
             case CLOSED -> false;

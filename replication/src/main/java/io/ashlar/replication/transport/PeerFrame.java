@@ -12,7 +12,7 @@ import io.netty.buffer.ByteBufAllocator;
  * A header of 32 bytes and a body, as the package's description draws it. Static accessors over the
  * buffer: one of these goes by for every message. A frame is sealed where it is made, and stamped
  * with its sequence number on the event loop, where the order is known. One that goes to several
- * peers is made once: each gets a header of its own before the same body.
+ * peers is made once: each gets a copy, or if it is large a header of its own before the same body.
  */
 final class PeerFrame {
     static final int MAGIC = 0x4153484C;
@@ -33,8 +33,11 @@ final class PeerFrame {
     private static final int BODY_CRC_AT = 24;
     private static final int HEADER_CRC_AT = 28;
 
-    /** So short a frame is copied sooner than shared. */
-    private static final int COPIED_BYTES_MAX = 1024;
+    /** So short a range is copied for its checksum, since a view of a direct buffer is garbage. */
+    private static final int CRC_COPIED_BYTES_MAX = 512;
+
+    private static final ThreadLocal<byte[]> CRC_INPUT =
+            ThreadLocal.withInitial(() -> new byte[CRC_COPIED_BYTES_MAX]);
 
     private PeerFrame() {}
 
@@ -57,12 +60,9 @@ final class PeerFrame {
         }
     }
 
-    /** A sealed frame once more, for another peer. The caller owns it, and still the first. */
-    static ByteBuf again(ByteBufAllocator allocator, ByteBuf frame) {
+    /** A sealed frame with a header of its own and the same body. The caller owns both frames. */
+    static ByteBuf share(ByteBufAllocator allocator, ByteBuf frame) {
         int bytes = frame.readableBytes();
-        if (bytes <= COPIED_BYTES_MAX) {
-            return allocator.directBuffer(bytes).writeBytes(frame, 0, bytes);
-        }
         ByteBuf header = allocator.directBuffer(HEADER_BYTES).writeBytes(frame, 0, HEADER_BYTES);
         return allocator
                 .compositeDirectBuffer(2)
@@ -101,8 +101,27 @@ final class PeerFrame {
 
     /** Gives a sealed frame its place in the stream. */
     static void stamp(ByteBuf frame, long sequence) {
-        frame.setLong(SEQUENCE_AT, sequence);
-        frame.setInt(HEADER_CRC_AT, crc(frame, 0, HEADER_CRC_AT));
+        stamp(frame, 0, sequence);
+    }
+
+    private static void stamp(ByteBuf frames, int at, long sequence) {
+        frames.setLong(at + SEQUENCE_AT, sequence);
+        frames.setInt(at + HEADER_CRC_AT, crc(frames, at, HEADER_CRC_AT));
+    }
+
+    /**
+     * Numbers the sealed frames that lie one after another in a buffer.
+     *
+     * @return the sequence number that follows them
+     */
+    static long stampAll(ByteBuf frames, long firstSequence) {
+        long sequence = firstSequence;
+        int at = 0;
+        while (at < frames.writerIndex()) {
+            stamp(frames, at, sequence++);
+            at += HEADER_BYTES + frames.getInt(at + BODY_BYTES_AT);
+        }
+        return sequence;
     }
 
     /**
@@ -154,8 +173,13 @@ final class PeerFrame {
         return in.getInt(in.readerIndex() + BODY_CRC_AT);
     }
 
-    /** CRC-32C of a part that lies in one piece of memory. */
+    /** CRC-32C of a part of a buffer. */
     static int crc(ByteBuf buffer, int index, int bytes) {
+        if (bytes <= CRC_COPIED_BYTES_MAX) {
+            byte[] input = CRC_INPUT.get();
+            buffer.getBytes(index, input, 0, bytes);
+            return Crc32c.of(input, 0, bytes);
+        }
         return Crc32c.of(
                 buffer.nioBufferCount() == 1
                         ? buffer.internalNioBuffer(index, bytes)

@@ -266,7 +266,15 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             return true;
         }
         OutgoingStream stream = stream(parts, lane, to);
-        return stream != null && stream.isStanding() && stream.send(encode(message));
+        if (stream == null || !stream.isStanding()) {
+            return false;
+        }
+        ByteBuf frame = encode(message);
+        try {
+            return stream.send(frame);
+        } finally {
+            frame.release();
+        }
     }
 
     @Override
@@ -285,7 +293,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                 OutgoingStream stream = stream(parts, lane, node);
                 if (stream != null && stream.isStanding()) {
                     frame = frame == null ? encode(message) : frame;
-                    stream.send(PeerFrame.again(ByteBufAllocator.DEFAULT, frame));
+                    stream.send(frame);
                 }
             }
         } finally {
