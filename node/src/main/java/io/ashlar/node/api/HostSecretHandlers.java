@@ -50,9 +50,16 @@ final class HostSecretHandlers {
         ClusterKeys shared = keys.shared();
         refuseReversed(name, secrets, shared);
         SealedChap sealed = SealedChap.of(shared, name, secrets);
-        refuseLockout(name, before -> before.with(sealed), force);
+        if (hasMappings(name)) { // others have no disks of their own to lose
+            refuseLockout(name, before -> before.with(sealed), force);
+        }
         control.submit(new Command.SealChap(name, sealed));
         return hosts.show(name);
+    }
+
+    private boolean hasMappings(String name) {
+        var luns = control.current().mappings().get(name);
+        return luns != null && !luns.isEmpty();
     }
 
     /** Which host it is about is not told: that would help to guess secrets. */

@@ -88,6 +88,10 @@ class NvmeKeysApiTest extends ApiFixture {
         String host = "/v1/hosts/iqn.x:h";
         done("POST", "/v1/hosts", "{\"name\": \"iqn.x:h\"}");
         done("PUT", host + "/nqns/" + NQN, "");
+        done("PUT", host + "/chap", CHAP); // it has no disks to lose yet
+        done("DELETE", host + "/chap", "");
+        done("POST", "/v1/volumes", "{\"name\": \"a\", \"bytes\": 4096}");
+        done("PUT", host + "/volumes/a", "{}");
         assertThat(failure(send("PUT", host + "/chap", CHAP), 409).message())
                 .contains("NVMe disks");
         assertThat(failure(send("PUT", host + "/tls", body(tls)), 409).message())
