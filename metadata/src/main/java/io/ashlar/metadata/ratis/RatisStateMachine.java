@@ -45,6 +45,10 @@ final class RatisStateMachine extends BaseStateMachine {
     private final Consumer<String> failed;
     private final Consumer<String> closed;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+
+    /** While there is none, the storage lists its directory on each query: at every heartbeat. */
+    private volatile boolean mayHaveSnapshot = true;
+
     private final ReceivedSnapshots.Disk disk;
     private @Nullable ReceivedSnapshots received;
 
@@ -110,6 +114,7 @@ final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public void pause() {
+        mayHaveSnapshot = true; // one has been received
         try {
             if (received != null) {
                 received.keep();
@@ -137,6 +142,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void loadNewest() throws IOException {
         SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
+        mayHaveSnapshot = newest != null;
         if (newest == null) {
             return;
         }
@@ -162,7 +168,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        return storage.getLatestSnapshot();
+        return mayHaveSnapshot ? storage.getLatestSnapshot() : null;
     }
 
     /** At the leader: keeps out of the log what would stop every node when it is applied. */
@@ -240,6 +246,7 @@ final class RatisStateMachine extends BaseStateMachine {
         MD5Hash md5 = MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
         disk.sync(file.resolveSibling("."));
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file, md5), last));
+        mayHaveSnapshot = true;
         return last.getIndex();
     }
 
