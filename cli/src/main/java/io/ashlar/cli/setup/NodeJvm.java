@@ -32,6 +32,7 @@ public final class NodeJvm {
         all.add("-XX:MaxDirectMemorySize=512m");
         all.add("-XX:+ExitOnOutOfMemoryError");
         all.add("-XX:-UsePerfData");
+        all.add("-Dio.netty.leakDetection.level=disabled"); // sampling takes 1 % of the CPU
         all.add("--enable-native-access=ALL-UNNAMED");
         all.add("--sun-misc-unsafe-memory-access=allow"); // for the Netty inside Ratis
         all.addAll(options);
