@@ -5,7 +5,7 @@
 # may use every package of the list.
 
 PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
-    qemu-system-x86 iproute2 xz-utils zstd sqlite3 shellcheck openssl curl
+    qemu-system-x86 iproute2 xz-utils zstd sqlite3 shellcheck openssl curl libucx0
     ansible ansible-lint systemd systemd-container mmdebstrap openssh-client libvirt-clients libxml2-utils)
 
 # The tags of the tests that cannot run here.

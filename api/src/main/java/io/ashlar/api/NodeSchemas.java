@@ -21,6 +21,7 @@ public final class NodeSchemas {
      * @param planned groups that it ought to hold
      * @param leaving groups that it holds and is to give up
      * @param obstacle why it cannot become empty, if it drains and cannot
+     * @param links its outgoing data streams; absent if it does not answer
      */
     public record Node(
             int id,
@@ -40,7 +41,24 @@ public final class NodeSchemas {
             int planned,
             int leaving,
             @Nullable String obstacle,
-            List<Device> devices) {}
+            List<Device> devices,
+            @Nullable List<DataLink> links) {}
+
+    /**
+     * What carries a node's data stream to another node.
+     *
+     * @param transport tcp or ucx
+     * @param medium shm or rdma; only with ucx
+     * @param reason why it uses TCP although the node is configured for UCX
+     */
+    public record DataLink(
+            int to,
+            String transport,
+            @Nullable String medium,
+            @Nullable String reason,
+            long fallbacks,
+            long tcpBytes,
+            long ucxBytes) {}
 
     /**
      * Where a node listens.
@@ -105,6 +123,7 @@ public final class NodeSchemas {
      * @param keys absent from versions that know none
      * @param lostLinks that it knows of; absent if there are none
      * @param stalled its components that make no progress; absent if there are none
+     * @param links its outgoing data streams; absent from earlier releases
      */
     public record Local(
             UUID cluster,
@@ -118,7 +137,8 @@ public final class NodeSchemas {
             ClusterSchemas.@Nullable NodeScrub scrub,
             @Nullable NodeKeys keys,
             @Nullable List<LostLink> lostLinks,
-            @Nullable List<String> stalled) {}
+            @Nullable List<String> stalled,
+            @Nullable List<DataLink> links) {}
 
     /** Nothing from one node arrives at another one, though both live. */
     public record LostLink(int from, int to) {}

@@ -216,6 +216,10 @@ public final class StatusText {
         text.append("liveness     ").append(a.liveness()).append('\n');
         text.append("raft         ").append(a.raft()).append('\n');
         text.append("api          ").append(a.api()).append('\n');
+        if (node.links() != null) {
+            node.links()
+                    .forEach(link -> text.append("link         ").append(link(link)).append('\n'));
+        }
         text.append("groups       leads ")
                 .append(node.primaries())
                 .append(", member of ")
@@ -234,6 +238,16 @@ public final class StatusText {
                     deviceState(device));
         }
         return text.append(table.render()).toString();
+    }
+
+    private static String link(NodeSchemas.DataLink link) {
+        return "to node "
+                + link.to()
+                + ": "
+                + link.transport()
+                + (link.medium() == null ? "" : " over " + link.medium())
+                + (link.reason() == null ? "" : " (" + link.reason() + ")")
+                + (link.fallbacks() == 0 ? "" : ", fallbacks to tcp: " + link.fallbacks());
     }
 
     /** What is yet to come to a node or to go from it; nothing if nothing is. */

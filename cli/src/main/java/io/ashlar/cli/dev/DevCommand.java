@@ -66,6 +66,14 @@ public final class DevCommand implements Runnable {
     private boolean secure;
 
     @Option(
+            names = "--transport",
+            paramLabel = "tcp|ucx",
+            description =
+                    "Transport between nodes, also at later starts; default: tcp. ucx uses shared"
+                            + " memory, needs libucx0, and does not encrypt.")
+    private @Nullable String transport;
+
+    @Option(
             names = "--nodes",
             paramLabel = "N",
             description = "1, 3 or 5; default: ${DEFAULT-VALUE}.")
@@ -140,6 +148,9 @@ public final class DevCommand implements Runnable {
         DevCluster cluster;
         try {
             cluster = DevCluster.make(directory, nodes, address, portOffset, devices, deviceSize);
+            if (transport != null) {
+                new DevTransport(directory).choose(transport);
+            }
             if (secure) {
                 cluster.secure();
             }
@@ -210,6 +221,9 @@ public final class DevCommand implements Runnable {
         }
         if (!compression.equals(UNCOMPRESSED) && !compression.equals("lz4")) {
             throw usage("--compression " + compression + ": give lz4 or none");
+        }
+        if (transport != null && !transport.matches("tcp|ucx")) {
+            throw usage("--transport " + transport + ": give tcp or ucx");
         }
         if (!heap.matches("[1-9][0-9]*[mMgG]")) {
             throw usage("--heap " + heap + ": write for example 768m");

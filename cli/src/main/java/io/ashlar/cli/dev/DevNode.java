@@ -103,7 +103,9 @@ final class DevNode {
         }
         Files.createDirectories(directory.resolve("tmp"));
         String security = new DevSecurity(directory.resolveSibling(""), settings).section();
-        Files.writeString(directory.resolve("node.yaml"), configuration(bootstrap) + security);
+        String transport = new DevTransport(directory.resolveSibling("")).section();
+        Files.writeString(
+                directory.resolve("node.yaml"), configuration(bootstrap) + transport + security);
     }
 
     /** Its data directories, one for each device: those that it was given last. */

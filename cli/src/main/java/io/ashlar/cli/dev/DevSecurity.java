@@ -92,9 +92,14 @@ record DevSecurity(Path directory, DevSettings settings) {
         if (!isSecure()) {
             return "security: none\n";
         }
-        return Files.exists(sectionFile())
-                ? SavedText.decode(Files.readAllBytes(sectionFile()))
-                : SECTION;
+        String section =
+                Files.exists(sectionFile())
+                        ? SavedText.decode(Files.readAllBytes(sectionFile()))
+                        : SECTION;
+        // Shared memory needs no encryption. A file that the user has edited is used as it is.
+        return section.equals(SECTION) && new DevTransport(directory).isChosen()
+                ? SECTION.replace("}", ", encryptData: false}")
+                : section;
     }
 
     /** A client of these nodes, by HTTPS if the cluster is secure. */

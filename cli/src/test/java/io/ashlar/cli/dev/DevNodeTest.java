@@ -41,6 +41,19 @@ class DevNodeTest {
         }
     }
 
+    @Test
+    void keepsTheChosenTransportUntilAnotherIsChosen() throws Exception {
+        DevNode node = new DevNode(SETTINGS, directory, 2);
+        new DevSecurity(directory, SETTINGS).enable();
+        new DevTransport(directory).choose("ucx");
+        node.prepare(true);
+        Path file = directory.resolve("node2/node.yaml");
+        assertThat(file).content().contains("\ntransport: ucx\n", "encryptData: false");
+        new DevTransport(directory).choose("tcp");
+        node.prepare(true);
+        assertThat(file).content().doesNotContain("transport", "encryptData");
+    }
+
     /** Protects who has another NVMe target on the machine: iSCSI is still served. */
     @Test
     void leavesNvmeOutIfItsPortIsTaken() throws Exception {

@@ -56,7 +56,8 @@ final class ClusterHandlers {
                         local.keys().keys().ids().stream().map(KeyId::toString).toList(),
                         local.keys().problem().orElse(null)),
                 LinkViews.view(local.links().lost()),
-                stalled.isEmpty() ? null : stalled);
+                stalled.isEmpty() ? null : stalled,
+                local.dataLinks().stream().map(LinkViews::dataLink).toList());
     }
 
     private NodeSchemas.Device device(LocalDevice device) {

@@ -101,7 +101,8 @@ final class ClusterViews {
                 planned,
                 leaving,
                 obstacle(node),
-                devices);
+                devices,
+                up && answer != null ? answer.links() : null);
     }
 
     private @Nullable String obstacle(NodeRecord node) {

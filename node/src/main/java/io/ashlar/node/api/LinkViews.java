@@ -6,16 +6,29 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.replication.transport.LinkStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Links between nodes that are broken, as status shows them. */
+/** Links between nodes as the API shows them: what carries them, and which are broken. */
 final class LinkViews {
     private LinkViews() {}
+
+    static NodeSchemas.DataLink dataLink(LinkStatus link) {
+        return new NodeSchemas.DataLink(
+                link.to().value(),
+                link.medium().isPresent() ? "ucx" : "tcp",
+                link.medium().map(medium -> medium.name().toLowerCase(Locale.ROOT)).orElse(null),
+                link.reason().orElse(null),
+                link.fallbacks(),
+                link.tcpBytes(),
+                link.ucxBytes());
+    }
 
     /** All that any of the nodes knows of. */
     static SortedSet<Link> lost(Collection<NodeSchemas.Local> answers) {

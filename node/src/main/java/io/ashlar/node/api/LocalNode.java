@@ -7,6 +7,7 @@ import io.ashlar.common.StageTimes;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
@@ -55,6 +56,9 @@ public interface LocalNode {
 
     /** Between which nodes links are broken, as far as this one knows. */
     Links links();
+
+    /** What carries its outgoing data streams. */
+    List<LinkStatus> dataLinks();
 
     /** How the scrubs of the groups stand that this node leads. */
     List<ScrubStatus> scrubs();

@@ -179,7 +179,8 @@ public final class ConfigurationFile {
                         "auto, none or deadline",
                         ConfigurationFile::queuePolicy,
                         QueuePolicy.AUTO),
-                Security.Tls.read(top, path(file)));
+                Security.Tls.read(top, path(file)),
+                UcxSettings.read(top));
     }
 
     private static QueuePolicy queuePolicy(String text) {
@@ -321,6 +322,14 @@ public final class ConfigurationFile {
     /** What concerns more than one key, and what must exist. */
     private static void check(NodeConfiguration configuration, Section top) {
         checkAddresses(configuration, top);
+        if (configuration.ucx().isPresent()
+                && configuration.security() instanceof Security.Tls tls
+                && tls.encryptsData()) {
+            throw top.wrong(
+                    "transport",
+                    "UCX does not encrypt; on a trusted network set security.encryptData to"
+                            + " false, otherwise write 'transport: tcp'");
+        }
         Set<NodeId> voting = new LinkedHashSet<>();
         for (NodeConfiguration.Voter voter : configuration.voters()) {
             if (!voting.add(voter.node())) {

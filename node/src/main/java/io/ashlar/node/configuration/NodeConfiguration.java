@@ -29,6 +29,7 @@ import java.util.UUID;
  * @param limits of memory and space
  * @param deviceQueue in which order requests go to the disks
  * @param security whether nodes and the API authenticate
+ * @param ucx empty if the node uses TCP only
  */
 public record NodeConfiguration(
         Path file,
@@ -45,7 +46,8 @@ public record NodeConfiguration(
         Log log,
         Limits limits,
         QueuePolicy deviceQueue,
-        Security security) {
+        Security security,
+        Optional<UcxSettings> ucx) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.

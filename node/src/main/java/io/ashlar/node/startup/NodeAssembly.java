@@ -39,6 +39,7 @@ import io.ashlar.node.api.LocalKeys;
 import io.ashlar.node.api.LocalNode;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.nvme.NvmeTarget;
@@ -50,9 +51,11 @@ import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.transport.EventLoopShard;
+import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.replication.transport.PeerAddresses;
 import io.ashlar.replication.transport.Shards;
 import io.ashlar.replication.transport.TcpTransport;
+import io.ashlar.replication.transport.Ucx;
 import io.ashlar.security.NodeCredentials;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.MoveResult;
@@ -146,6 +149,7 @@ public final class NodeAssembly implements AutoCloseable {
     private void start() {
         DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
+        Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();
         NodeDirectory directory =
                 opened(
@@ -199,7 +203,8 @@ public final class NodeAssembly implements AutoCloseable {
                                 random,
                                 EventLoopShard::haltOnBug,
                                 () -> devices.pendingBytes() > MemoryShares.heapShare(),
-                                security.map(part -> part.transport(metadata))));
+                                security.map(part -> part.transport(metadata)),
+                                ucx));
         ReplicationNode groups =
                 new ReplicationNode(
                         clock,
@@ -329,6 +334,7 @@ public final class NodeAssembly implements AutoCloseable {
                         server,
                         votes,
                         stalls,
+                        transport,
                         target,
                         devices,
                         registration,
@@ -465,6 +471,15 @@ public final class NodeAssembly implements AutoCloseable {
         return portals.stream().map(HostPort::socketAddress).toList();
     }
 
+    private Ucx openUcx(UcxSettings settings) {
+        try {
+            return Ucx.open(settings.usesSharedMemory(), settings.device());
+        } catch (Ucx.Unavailable e) {
+            throw OperatorException.configuration(
+                    configuration.file() + ": transport: " + e.reason() + ", or choose 'tcp'");
+        }
+    }
+
     private static void startTransport(TcpTransport transport) {
         try {
             transport.start();
@@ -566,6 +581,7 @@ public final class NodeAssembly implements AutoCloseable {
             MetadataServer server,
             VoterLoop votes,
             StallWatchdog stalls,
+            TcpTransport transport,
             String targetName,
             DeviceSet deviceSet,
             Registration registration,
@@ -598,6 +614,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public List<String> stalled() {
             return stalls.stalled();
+        }
+
+        @Override
+        public List<LinkStatus> dataLinks() {
+            return transport.links();
         }
 
         @Override

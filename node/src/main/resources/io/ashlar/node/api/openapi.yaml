@@ -1690,6 +1690,19 @@ components:
         leaving: {type: integer, description: Groups that it is due to leave}
         obstacle: {type: [string, 'null'], description: Why it cannot be emptied}
         devices: {type: array, items: {$ref: '#/components/schemas/Device'}}
+        links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
+    DataLink:
+      type: object
+      description: What carries a node's data stream to another node. Counts are since the node started.
+      required: [to, transport, fallbacks, tcpBytes, ucxBytes]
+      properties:
+        to: {type: integer}
+        transport: {type: string, enum: [tcp, ucx]}
+        medium: {type: [string, 'null'], description: 'With UCX: shm (shared memory) or rdma'}
+        reason: {type: [string, 'null'], description: Why it uses TCP although the node is configured for UCX}
+        fallbacks: {type: integer, format: int64, description: How often it went back from UCX to TCP}
+        tcpBytes: {type: integer, format: int64, description: Bytes of messages sent by TCP}
+        ucxBytes: {type: integer, format: int64, description: Bytes of messages sent by UCX}
     Addresses:
       type: object
       required: [iscsi, data, liveness, raft, api, iscsiPortals, nvmePortals]
@@ -1745,6 +1758,7 @@ components:
         keys: {anyOf: [{$ref: '#/components/schemas/NodeKeys'}, {type: 'null'}]}
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
         stalled: {type: [array, 'null'], items: {type: string}, description: Its components that make no progress}
+        links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
     NodeKeys:
       type: object
       required: [ids]

@@ -71,6 +71,16 @@ class AdminApiTest extends ApiFixture {
         assertThat(get("/v1/placement-groups", NodeSchemas.Group[].class)).hasSize(65);
     }
 
+    /** Node 2 answers as an earlier release does, without links. */
+    @Test
+    void aNodeShowsWhatCarriesItsLinks() {
+        assertThat(get("/v1/nodes/1", NodeSchemas.Node.class).links())
+                .containsExactly(
+                        new NodeSchemas.DataLink(2, "ucx", "shm", null, 0, 1, 2),
+                        new NodeSchemas.DataLink(3, "tcp", null, "refused", 1, 3, 4));
+        assertThat(get("/v1/nodes/2", NodeSchemas.Node.class).links()).isNull();
+    }
+
     /** Protects operators from a network that is broken in one place, which no node can tell. */
     @Test
     void statusNamesLinksThatAreBroken() {

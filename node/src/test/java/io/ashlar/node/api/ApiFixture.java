@@ -27,6 +27,8 @@ import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.transport.LinkStatus;
+import io.ashlar.replication.transport.Ucx;
 import io.ashlar.volume.FenceCertificate;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -166,6 +168,15 @@ class ApiFixture {
         @Override
         public List<String> stalled() {
             return stalled.getOrDefault(1, List.of());
+        }
+
+        @Override
+        public List<LinkStatus> dataLinks() {
+            return List.of(
+                    new LinkStatus(
+                            new NodeId(2), Optional.of(Ucx.Medium.SHM), Optional.empty(), 0, 1, 2),
+                    new LinkStatus(
+                            new NodeId(3), Optional.empty(), Optional.of("refused"), 1, 3, 4));
         }
 
         @Override
@@ -346,7 +357,8 @@ class ApiFixture {
                                                 .toList(),
                                         null),
                                 null,
-                                stalled.get(node.id().value())));
+                                stalled.get(node.id().value()),
+                                null));
             }
         }
         return answers;

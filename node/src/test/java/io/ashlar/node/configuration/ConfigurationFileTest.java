@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,17 @@ class ConfigurationFileTest {
         assertThat(read.limits().deviceBytes()).isEqualTo(20L << 30);
         assertThat(read.limits().deviceReserveBytes()).isEqualTo(256L << 20);
         assertThat(read.deviceQueue()).isEqualTo(QueuePolicy.DEADLINE);
+    }
+
+    @Test
+    void ucxIsUsedOnlyIfTheTransportNamesIt() throws IOException {
+        String section = "ucx: {device: 'mlx5_0:1', sharedMemory: false}\n";
+        String trusted = "transport: ucx\nsecurity: {directory: tls, encryptData: false}\n";
+        assertThat(ConfigurationFile.read(write(GOOD + section)).ucx()).isEmpty();
+        assertThat(ConfigurationFile.read(write(GOOD + trusted)).ucx())
+                .contains(new UcxSettings(true, Optional.empty()));
+        assertThat(ConfigurationFile.read(write(GOOD + trusted + section)).ucx())
+                .contains(new UcxSettings(false, Optional.of("mlx5_0:1")));
     }
 
     /** Protects configurations of before there was NVMe, and where it is served by default. */
@@ -208,6 +220,13 @@ class ConfigurationFileTest {
                         "Queue: deadline",
                         "Queue: fast",
                         "deviceQueue: there is no 'fast'; write auto,"),
+                wrong("keyFile:", "transport: rdma\nkeyFile:", "transport: there is no 'rdma'"),
+                wrong("keyFile:", "ucx: {device: all}\nkeyFile:", "ucx.device: 'all' is not one"),
+                wrong("keyFile:", "ucx: {sharedMemory: false}\nkeyFile:", "ucx.device: is missing"),
+                wrong(
+                        "keyFile:",
+                        "transport: ucx\nsecurity: {directory: tls}\nkeyFile:",
+                        "transport: UCX does not encrypt"),
                 wrong("node: 1\n", "node: 1\nnode: 2\n", "is not correct YAML"),
                 wrong("addresses:\n", "addresses: [\n", "is not correct YAML"));
     }

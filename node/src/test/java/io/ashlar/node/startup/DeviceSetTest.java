@@ -68,7 +68,8 @@ class DeviceSetTest {
                         new NodeConfiguration.Log(home.resolve("node.log"), "info"),
                         new NodeConfiguration.Limits(1L << 40, 16 << 20, 1 << 20, 1 << 20, 85),
                         QueuePolicy.AUTO,
-                        new Security.Unset());
+                        new Security.Unset(),
+                        Optional.empty());
     }
 
     @AfterEach

@@ -46,7 +46,8 @@ class FoundingTest {
                 new NodeConfiguration.Log(Path.of("node.log"), "info"),
                 new NodeConfiguration.Limits(1L << 40, 1 << 28, 1 << 26, 1 << 26, 85),
                 QueuePolicy.AUTO,
-                new Security.Unset());
+                new Security.Unset(),
+                Optional.empty());
     }
 
     private void start(int voters) {

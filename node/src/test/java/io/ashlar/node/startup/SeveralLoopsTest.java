@@ -194,6 +194,7 @@ final class SeveralLoopsTest {
                             random,
                             bugs::add,
                             () -> false,
+                            Optional.empty(),
                             Optional.empty());
             groups =
                     new ReplicationNode(

@@ -52,6 +52,11 @@ public final class EventLoopShard implements Shard {
         loop.execute(new Guarded(task));
     }
 
+    /** Runs a task at once, for a handler that the loop calls. */
+    void runNow(Runnable task) {
+        new Guarded(task).run();
+    }
+
     @Override
     public boolean isCurrent() {
         return loop.inEventLoop();

@@ -5,7 +5,6 @@ import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -16,14 +15,14 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection as its event loop sees it: cuts what comes into checked frames, counts how long
- * the peer is silent, and ends once, for one reason. Nothing is handed on after the end, whatever
- * is still in the buffer. Frames are read where the socket put them. One that a read cut in two
- * goes on in a buffer of the size that its checked header tells, into which the socket is read from
- * then on ({@link ReadBuffers}).
+ * One TCP connection as its event loop sees it: reads checked frames, counts how long the peer is
+ * silent, and ends once, for one reason. Nothing is handed on after the end, whatever is still in
+ * the buffer. The rest of a large frame is read from the socket straight into its buffer ({@link
+ * ReadBuffers}).
  */
-abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
-    /** Bodies before a stream stands, and all that come back by one, are small. */
+abstract class FrameDecoder extends ChannelInboundHandlerAdapter
+        implements Link.Listener, FrameReader.Sink {
+    /** Bodies before a stream stands are small. */
     static final int HANDSHAKE_BODY_BYTES_MAX = 1024;
 
     /**
@@ -33,25 +32,24 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
      */
     static final int SILENT_TICKS_MAX = 5;
 
-    private @Nullable Channel channel;
-
-    /** The beginning of a frame; its capacity is what is due of it. */
-    private @Nullable ByteBuf partial;
-
+    private final FrameReader reader = new FrameReader(this);
+    private @Nullable TcpLink tcp;
     private TransportTls.@Nullable Session tls;
     private boolean ended;
     private int silentTicks;
-    private long nextIn;
-    private long nextOut;
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        channel = context.channel();
+        tcp = new TcpLink(context.channel(), this);
     }
 
-    /** The channel, once this handler is part of it. */
     final Channel channel() {
-        Channel present = channel;
+        return tcp().channel();
+    }
+
+    /** The socket, once this handler is part of its channel. */
+    final TcpLink tcp() {
+        TcpLink present = tcp;
         if (present == null) {
             throw new IllegalStateException("not part of a channel yet");
         }
@@ -78,8 +76,14 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
         return isStanding();
     }
 
-    /** Largest body that the peer may send now. */
-    abstract int bodyBytesMax();
+    final boolean isEncrypting() {
+        return tls != null && tls.isEncrypting();
+    }
+
+    /** Whether bytes have come from the peer since the last tick. */
+    final boolean wasHeard() {
+        return silentTicks == 0;
+    }
 
     /** Whether both sides have agreed on a stream. */
     abstract boolean isStanding();
@@ -101,31 +105,46 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
     abstract void onBug(Throwable bug);
 
     @Override
+    public void channelActive(ChannelHandlerContext context) throws Exception {
+        if (!ended) {
+            onConnected();
+        }
+        super.channelActive(context);
+    }
+
+    @Override
+    public void onConnected() {}
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
+        onWritable();
+        super.channelWritabilityChanged(context);
+    }
+
+    @Override
+    public void onWritable() {}
+
+    @Override
+    public final void onFailure(String reason) {
+        end(reason);
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
-            boolean isInPlace = message == partial;
-            if (isInPlace) {
-                takeIfWhole(in);
-            }
-            while (!ended && !isInPlace && in.isReadable()) {
-                ByteBuf held = partial;
-                if (held != null) {
-                    held.writeBytes(in, Math.min(held.writableBytes(), in.readableBytes()));
-                    takeIfWhole(held);
-                } else if (isWhole(in)) {
-                    take(in);
-                } else {
-                    partial = buffer(due(in)).writeBytes(in);
-                }
-            }
-        } catch (WireFormatException e) {
-            end("bad frame: " + e.getMessage());
+            onBytes(in);
         } finally {
             in.release();
-            if (ended) {
-                releasePartial();
-            }
+        }
+    }
+
+    @Override
+    public final void onBytes(ByteBuf bytes) {
+        try {
+            reader.read(bytes);
+        } catch (WireFormatException e) {
+            end("bad frame: " + e.getMessage());
         }
         if (isStanding()) {
             silentTicks = 0;
@@ -137,63 +156,11 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
      * more. The caller owns it; it is what comes in next.
      */
     final @Nullable ByteBuf unfinished(int bytesMin) {
-        ByteBuf held = partial;
-        boolean readsRecords = tls != null && tls.isEncrypting();
-        return held == null || readsRecords || held.writableBytes() < bytesMin
-                ? null
-                : held.retain();
+        return isEncrypting() ? null : reader.unfinished(bytesMin);
     }
 
-    private ByteBuf buffer(int bytes) {
-        return channel().alloc().directBuffer(bytes, bytes);
-    }
-
-    /** Hands on the frame that was cut short, once all of it is there. */
-    private void takeIfWhole(ByteBuf held) {
-        if (held.readableBytes() == PeerFrame.HEADER_BYTES && !held.isWritable()) {
-            int due = due(held);
-            if (due > PeerFrame.HEADER_BYTES) {
-                partial = buffer(due).writeBytes(held);
-                held.release();
-                return;
-            }
-        }
-        if (!held.isWritable()) {
-            partial = null;
-            try {
-                take(held);
-            } finally {
-                held.release();
-            }
-        }
-    }
-
-    private boolean isWhole(ByteBuf in) {
-        return in.readableBytes() >= PeerFrame.HEADER_BYTES && in.readableBytes() >= due(in);
-    }
-
-    /** Bytes of the frame at the reader index, or of its header while that is not complete. */
-    private int due(ByteBuf in) {
-        if (in.readableBytes() < PeerFrame.HEADER_BYTES) {
-            return PeerFrame.HEADER_BYTES;
-        }
-        PeerFrame.checkHeader(in, nextIn, bodyBytesMax());
-        return PeerFrame.HEADER_BYTES + PeerFrame.bodyBytes(in);
-    }
-
-    /** Hands on a whole frame whose header is right. */
-    private void take(ByteBuf in) {
-        int bodyBytes = PeerFrame.bodyBytes(in);
-        int at = in.readerIndex() + PeerFrame.HEADER_BYTES;
-        if (PeerFrame.bodyCrc(in)
-                != PeerFrame.crc(in, at, bodyBytes - PeerFrame.selfCheckedBytes(in))) {
-            throw new WireFormatException("body checksum differs");
-        }
-        int version = PeerFrame.version(in);
-        int type = PeerFrame.type(in);
-        nextIn++;
-        in.skipBytes(PeerFrame.HEADER_BYTES);
-        ByteBuf body = in.readSlice(bodyBytes);
+    @Override
+    public final void onCheckedFrame(int version, int type, ByteBuf body) {
         if (type == PeerFrame.BEAT) {
             onBeat();
         } else {
@@ -201,22 +168,19 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void releasePartial() {
-        if (partial != null) {
-            partial.release();
-            partial = null;
-        }
-    }
-
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
-        releasePartial();
+        reader.stop();
     }
 
-    /** Writes one or more sealed frames, which this takes over, in order but without a flush. */
-    final void writeFrame(ByteBuf frames) {
-        nextOut = PeerFrame.stampAll(frames, nextOut);
-        channel().write(frames, channel().voidPromise());
+    /** Sends a sealed frame, which this takes over, by TCP. */
+    final void sendFrame(ByteBuf frame) {
+        if (ended) {
+            frame.release();
+        } else {
+            tcp().write(frame);
+            tcp().flush();
+        }
     }
 
     /** Once a second. */
@@ -229,9 +193,8 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
             end(revocation.get());
         } else if (++silentTicks > SILENT_TICKS_MAX) {
             end(isStanding() ? "silent for " + SILENT_TICKS_MAX + " s" : "handshake timed out");
-        } else if (maySend() && channel().isWritable()) {
-            writeFrame(PeerFrame.beat(channel().alloc()));
-            channel().flush();
+        } else if (maySend() && tcp().isWritable()) {
+            sendFrame(PeerFrame.beat(channel().alloc()));
         }
     }
 
@@ -243,7 +206,8 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
     final void end(String reason) {
         if (!ended) {
             ended = true;
-            Channel present = channel;
+            reader.stop();
+            TcpLink present = tcp;
             if (present != null) {
                 present.close();
             }
@@ -258,8 +222,8 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter {
             return;
         }
         ended = true;
-        PeerFrame.stamp(lastFrame, nextOut++);
-        channel().writeAndFlush(lastFrame).addListener(ChannelFutureListener.CLOSE);
+        reader.stop();
+        tcp().closeAfter(lastFrame);
         onEnd(reason);
     }
 

@@ -6,6 +6,7 @@ import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,7 @@ final class InboundConnection extends FrameDecoder {
 
     private TransportLane lane;
     private @Nullable ProcessId peer;
+    private final InboundUpgrade upgrade = new InboundUpgrade(this);
     private boolean moving;
     private boolean confirmed;
     private boolean holdsBack;
@@ -35,8 +37,12 @@ final class InboundConnection extends FrameDecoder {
         this.lane = lane;
     }
 
+    TransportLane lane() {
+        return lane;
+    }
+
     @Override
-    int bodyBytesMax() {
+    public int bodyBytesMax() {
         return peer == null ? HANDSHAKE_BODY_BYTES_MAX : PeerTransport.BODY_BYTES_MAX;
     }
 
@@ -54,17 +60,36 @@ final class InboundConnection extends FrameDecoder {
     void onFrame(int version, int type, ByteBuf body) {
         ProcessId from = peer;
         if (from != null) {
-            if (version != PeerFrame.VERSION) {
-                throw new WireFormatException("version " + version + " after the Hello");
-            }
+            checkVersion(version);
             confirm(from);
-            lane.deliver(from, type, body);
+            if (type == LinkSignal.TYPE) {
+                upgrade.onSignal(LinkSignal.decode(body));
+            } else if (!upgrade.skipsDuplicate()) {
+                lane.deliver(from, type, body);
+            }
         } else if (moving) {
             throw new WireFormatException("type " + type + " before the Hello was answered");
         } else if (type == Hello.TYPE) {
             onHello(version, Hello.decode(body));
         } else {
             throw new WireFormatException("type " + type + " before a Hello");
+        }
+    }
+
+    /** A frame that came by UCX. */
+    void onUcxFrame(int version, int type, ByteBuf body) {
+        try {
+            checkVersion(version);
+            lane.deliver(Objects.requireNonNull(peer), type, body);
+        } catch (WireFormatException e) {
+            // Not a fault of the link: TCP would bring the same message.
+            end("bad frame: " + e.getMessage());
+        }
+    }
+
+    private static void checkVersion(int version) {
+        if (version != PeerFrame.VERSION) {
+            throw new WireFormatException("version " + version + " after the Hello");
         }
     }
 
@@ -90,8 +115,7 @@ final class InboundConnection extends FrameDecoder {
         if (refusal.isEmpty()) {
             peer = hello.from();
             LOG.info("{} stream {} from {} stands", lane.lane(), hello.stream(), hello.from());
-            writeFrame(new HelloAck(lane.settings().self()).frame(channel().alloc()));
-            channel().flush();
+            sendFrame(new HelloAck(lane.settings().self()).frame(channel().alloc()));
             hasLeftTls = stopEncryptingIfAgreed();
         } else {
             endAfter(
@@ -103,9 +127,17 @@ final class InboundConnection extends FrameDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         super.channelReadComplete(context);
+        holdBackIfLaden();
+    }
+
+    boolean holdsBack() {
+        return holdsBack;
+    }
+
+    /** Called after a read from either link. */
+    void holdBackIfLaden() {
         if (!holdsBack && lane.lane() == Lane.DATA && lane.settings().isLaden().getAsBoolean()) {
-            holdsBack = true;
-            channel().config().setAutoRead(false);
+            setHoldsBack(true);
             lane.shard().schedule(HELD_NANOS, this::readOnIfLight);
         }
     }
@@ -117,16 +149,23 @@ final class InboundConnection extends FrameDecoder {
         if (lane.settings().isLaden().getAsBoolean()) {
             lane.shard().schedule(HELD_NANOS, this::readOnIfLight);
         } else {
-            holdsBack = false;
-            channel().config().setAutoRead(true);
+            setHoldsBack(false);
         }
+    }
+
+    private void setHoldsBack(boolean holds) {
+        holdsBack = holds;
+        tcp().setReading(!holds);
+        upgrade.updateReading();
     }
 
     @Override
     void onTick() {
+        boolean wasHeard = wasHeard();
         super.onTick();
+        upgrade.onTick(wasHeard);
         if (holdsBack && !isEnded()) {
-            channel().read();
+            tcp().readOnce();
         }
     }
 
@@ -152,6 +191,7 @@ final class InboundConnection extends FrameDecoder {
 
     @Override
     void onEnd(String reason) {
+        upgrade.close();
         LOG.info(
                 "{} connection from {} ended: {}",
                 lane.lane(),

@@ -3,33 +3,35 @@ package io.ashlar.replication.transport;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The connecting end of one connection: Hello, HelloAck, then messages out and nothing but beats
- * back.
+ * and link signals back. Messages go by the socket, or by UCX while {@link OutgoingUpgrade} says
+ * so.
  */
 final class OutgoingConnection extends FrameDecoder {
-    /** Bytes handed to the socket in one turn of the loop; then others have theirs. */
+    /** Bytes handed to the link in one turn of the loop; then others have theirs. */
     private static final int DRAIN_BYTES_MAX = 4 * 1024 * 1024;
 
     private final OutgoingStream stream;
     private final Hello hello;
     private @Nullable SendQueue queue;
     private ArrayDeque<ByteBuf> batch = new ArrayDeque<>();
+    private final OutgoingUpgrade upgrade;
     private boolean draining;
 
     OutgoingConnection(OutgoingStream stream, Hello hello) {
         this.stream = stream;
         this.hello = hello;
+        this.upgrade = new OutgoingUpgrade(this, stream);
     }
 
     @Override
-    int bodyBytesMax() {
-        return HANDSHAKE_BODY_BYTES_MAX;
+    public int bodyBytesMax() {
+        return queue == null ? HANDSHAKE_BODY_BYTES_MAX : LinkSignal.BODY_BYTES_MAX;
     }
 
     @Override
@@ -38,12 +40,8 @@ final class OutgoingConnection extends FrameDecoder {
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext context) throws Exception {
-        if (!isEnded()) {
-            writeFrame(hello.frame(context.alloc()));
-            context.flush();
-        }
-        super.channelActive(context);
+    public void onConnected() {
+        sendFrame(hello.frame(channel().alloc()));
     }
 
     @Override
@@ -67,10 +65,10 @@ final class OutgoingConnection extends FrameDecoder {
             queue = opened;
             stream.onStanding(this, accepting, opened);
             // Tells the peer at once that answers find this stream (InboundConnection#onBeat).
-            if (!isEnded()) {
-                writeFrame(PeerFrame.beat(channel().alloc()));
-                channel().flush();
-            }
+            sendFrame(PeerFrame.beat(channel().alloc()));
+            upgrade.offer();
+        } else if (queue != null && type == LinkSignal.TYPE) {
+            upgrade.onSignal(LinkSignal.decode(body));
         } else {
             throw new WireFormatException("type " + type + " is not due here");
         }
@@ -80,7 +78,17 @@ final class OutgoingConnection extends FrameDecoder {
     void onBeat() {}
 
     @Override
+    void onTick() {
+        boolean wasHeard = wasHeard();
+        super.onTick();
+        if (isStanding() && !isEnded()) {
+            upgrade.onTick(wasHeard);
+        }
+    }
+
+    @Override
     void onEnd(String reason) {
+        upgrade.close();
         if (queue != null) {
             queue.close();
         }
@@ -96,12 +104,11 @@ final class OutgoingConnection extends FrameDecoder {
     }
 
     @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
+    public void onWritable() {
         drain();
-        super.channelWritabilityChanged(context);
     }
 
-    /** Moves what waits to the socket, as much as it takes, with one flush per batch. */
+    /** Moves what waits to the link, as much as it takes, with one flush per batch. */
     void drain() {
         SendQueue from = queue;
         if (draining || from == null) {
@@ -110,7 +117,7 @@ final class OutgoingConnection extends FrameDecoder {
         draining = true;
         try {
             long budget = DRAIN_BYTES_MAX;
-            while (!isEnded() && channel().isWritable()) {
+            while (!isEnded() && upgrade.link().isWritable()) {
                 if (batch.isEmpty()) {
                     batch = from.take(batch);
                     if (batch.isEmpty()) {
@@ -121,26 +128,30 @@ final class OutgoingConnection extends FrameDecoder {
                     stream.shard().execute(this::drain);
                     return;
                 }
-                long written = write();
+                Link link = upgrade.link();
+                long written = write(link);
                 from.onWritten(written);
                 budget -= written;
-                channel().flush();
+                link.flush();
             }
         } finally {
             draining = false;
         }
     }
 
-    private long write() {
+    private long write(Link link) {
         long cost = 0;
-        while (channel().isWritable()) {
+        long bytes = 0;
+        while (link.isWritable()) {
             ByteBuf frame = batch.poll();
             if (frame == null) {
                 break;
             }
             cost += SendQueue.cost(frame);
-            writeFrame(frame);
+            bytes += frame.readableBytes();
+            link.write(frame);
         }
+        stream.usage().onWritten(link, bytes);
         return cost;
     }
 }

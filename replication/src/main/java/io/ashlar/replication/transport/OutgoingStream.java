@@ -33,6 +33,7 @@ final class OutgoingStream {
 
     private final TransportLane lane;
     private final NodeId to;
+    private final LinkUsage usage = new LinkUsage();
 
     /** Where messages go while a stream stands. Written by the loop. */
     private volatile @Nullable Standing standing;
@@ -87,6 +88,19 @@ final class OutgoingStream {
 
     EventLoopShard shard() {
         return lane.shard();
+    }
+
+    NodeId to() {
+        return to;
+    }
+
+    LinkUsage usage() {
+        return usage;
+    }
+
+    /** Empty if this stream is not to use UCX. */
+    Optional<Ucx> ucx() {
+        return lane.ucx();
     }
 
     void onBug(Throwable bug) {
@@ -155,9 +169,11 @@ final class OutgoingStream {
                                 lane.lane(),
                                 lane.nextStream()));
         connection = opened;
-        lane.connect(address, opened)
+        lane.open(opened)
                 .addListener(future -> {
-                    if (!future.isSuccess()) {
+                    if (future.isSuccess()) {
+                        opened.tcp().connect(address);
+                    } else {
                         opened.end(FrameDecoder.describe(future.cause()));
                     }
                 });

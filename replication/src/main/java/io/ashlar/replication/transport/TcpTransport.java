@@ -12,6 +12,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -23,11 +24,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport between nodes over TCP. Each lane has a port and connections of its own. A peer's
- * connections of a lane are served by one event loop, its home; peers are spread over the loops.
- * Families are called by a peer's home for what comes from it, and must not block it; what this
- * process sends to itself is handed to them at once, by whoever sends it. Incarnations of one node
- * must rise from process to process.
+ * The transport between nodes. Every stream is a TCP connection; the messages of a data stream move
+ * to UCX if both ends can use it, and back if that fails. Each lane has a port and connections of
+ * its own. A peer's connections of a lane are served by one event loop, its home; peers are spread
+ * over the loops. Families are called by a peer's home for what comes from it, and must not block
+ * it; what this process sends to itself is handed to them at once, by whoever sends it.
+ * Incarnations of one node must rise from process to process.
  *
  * <p>A stream that breaks is set up again after 25 to 500 ms. A peer that shows no sign of life for
  * 5 s, or lets 64 MiB wait, loses its stream.
@@ -90,6 +92,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      * @param isLaden whether so much of what came in waits for the disks that peers are to wait;
      *     the data lane is read slowly then. Asked often, by several threads
      * @param tls empty if the cluster is open
+     * @param ucx empty for TCP only; whoever opened it closes it, after this
      */
     public TcpTransport(
             ProcessId self,
@@ -102,10 +105,19 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             RandomSource random,
             Consumer<Throwable> onBug,
             BooleanSupplier isLaden,
-            Optional<TransportTls> tls) {
+            Optional<TransportTls> tls,
+            Optional<Ucx> ucx) {
         this(
                 new TransportSettings(
-                        self, cluster, addresses, random, onBug, SendQueue.BYTES_MAX, isLaden, tls),
+                        self,
+                        cluster,
+                        addresses,
+                        random,
+                        onBug,
+                        SendQueue.BYTES_MAX,
+                        isLaden,
+                        tls,
+                        ucx),
                 dataLoops,
                 livenessLoop,
                 dataAddress,
@@ -220,6 +232,17 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             throw new IllegalStateException("not started");
         }
         return address;
+    }
+
+    /** What the outgoing data streams that stand are carried by, in order of node. Any thread. */
+    public List<LinkStatus> links() {
+        Started parts = started;
+        return parts == null
+                ? List.of()
+                : parts.data.stream()
+                        .flatMap(TransportLane::links)
+                        .sorted(Comparator.comparing(LinkStatus::to))
+                        .toList();
     }
 
     /**

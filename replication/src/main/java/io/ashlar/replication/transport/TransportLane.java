@@ -21,10 +21,12 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +101,18 @@ final class TransportLane {
 
     Lane lane() {
         return lane;
+    }
+
+    /** Only the data lane uses UCX: leases must not depend on it. */
+    Optional<Ucx> ucx() {
+        return lane == Lane.DATA ? settings.ucx() : Optional.empty();
+    }
+
+    /** Any thread: the outgoing streams that stand. */
+    Stream<LinkStatus> links() {
+        return outgoing.values().stream()
+                .filter(OutgoingStream::isStanding)
+                .map(stream -> stream.usage().status(stream.to()));
     }
 
     /** The loop, where what a task throws is not lost. */
@@ -205,8 +219,8 @@ final class TransportLane {
                                 }));
     }
 
-    /** Starts to connect a handler; it ends if that fails. */
-    ChannelFuture connect(InetSocketAddress address, OutgoingConnection connection) {
+    /** Gives a handler a socket that is not connected yet. */
+    ChannelFuture open(OutgoingConnection connection) {
         return new Bootstrap()
                 .group(loop)
                 .channel(EventLoops.socketType())
@@ -218,7 +232,7 @@ final class TransportLane {
                                 configure(channel, connection, false);
                             }
                         })
-                .connect(address);
+                .register();
     }
 
     private void configure(SocketChannel channel, FrameDecoder connection, boolean isAccepting) {

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  * @param isLaden whether what has come in already is as much as this process can hold; asked often,
  *     by several threads
  * @param tls empty if the cluster is open
+ * @param ucx empty if this process uses TCP only
  */
 record TransportSettings(
         ProcessId self,
@@ -25,4 +26,5 @@ record TransportSettings(
         Consumer<Throwable> onBug,
         long queueBytesMax,
         BooleanSupplier isLaden,
-        Optional<TransportTls> tls) {}
+        Optional<TransportTls> tls,
+        Optional<Ucx> ucx) {}

@@ -1,10 +1,10 @@
 /**
- * The nodes' own protocol over TCP: numbered streams of checksummed frames (docs/protocol.md,
- * "Streams"), and the event loops that serve as shards.
+ * The nodes' own protocol over TCP and UCX: numbered streams of checksummed frames
+ * (docs/protocol.md, "Streams"), and the event loops that serve as shards.
  *
  * <p>A request's way: {@code TcpTransport.send}, {@code TransportLane}, {@code OutgoingStream},
- * {@code SendQueue}, {@code OutgoingConnection}; at the receiver {@code FrameDecoder}, {@code
- * InboundConnection}, {@code MessageFamily.receive}.
+ * {@code SendQueue}, {@code OutgoingConnection}, a {@code Link}; at the receiver {@code
+ * FrameReader}, {@code InboundConnection}, {@code MessageFamily.receive}.
  *
  * <h2>Frame</h2>
  *
@@ -18,7 +18,7 @@
  *  6  type           2   below
  *  8  self-checked   4   bytes at the end of the body with checksums of their own
  * 12  body length    4   bytes
- * 16  sequence       8   0, 1, 2 ... per connection and direction; a gap closes it
+ * 16  sequence       8   0, 1, 2 ... per link and direction; a gap closes it
  * 24  body CRC-32C   4   without the self-checked bytes
  * 28  header CRC-32C 4   over bytes 0 to 27
  * </pre>
@@ -39,7 +39,9 @@
  *     <td>{@code HelloRefused}</td></tr>
  * <tr><td>4</td><td>Beat</td><td>both, once a second, no body: the sender's event loop turns</td>
  *     <td>{@code Frame#beat}</td></tr>
- * <tr><td>5 to 15</td><td>reserved</td><td></td><td></td></tr>
+ * <tr><td>5</td><td>LinkSignal</td><td>both: moves the messages to UCX and back</td>
+ *     <td>{@code LinkSignal}</td></tr>
+ * <tr><td>6 to 15</td><td>reserved</td><td></td><td></td></tr>
  * <tr><td>16 to 65535</td><td>messages</td><td>connecting to accepting process</td>
  *     <td>the {@link io.ashlar.replication.MessageFamily} that owns the range; each family's
  *     package lists its own</td></tr>

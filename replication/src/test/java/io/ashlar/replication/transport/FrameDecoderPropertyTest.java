@@ -27,7 +27,7 @@ class FrameDecoderPropertyTest {
         int bugs;
 
         @Override
-        int bodyBytesMax() {
+        public int bodyBytesMax() {
             return PeerTransport.BODY_BYTES_MAX;
         }
 

@@ -350,6 +350,7 @@ class TcpTransportTest {
                             RandomSource.system(),
                             EventLoopShard::haltOnBug,
                             () -> false,
+                            Optional.empty(),
                             Optional.empty());
             assertThatThrownBy(second::start)
                     .isInstanceOf(IllegalStateException.class)

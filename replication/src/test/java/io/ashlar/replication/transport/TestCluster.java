@@ -21,7 +21,8 @@ import org.awaitility.Awaitility;
 /** Transports of one JVM that find each other on loopback addresses. */
 final class TestCluster implements AutoCloseable {
     static final UUID CLUSTER = new UUID(7, 9);
-    private static final InetSocketAddress ANY = new InetSocketAddress("127.0.0.1", 0);
+    private static final InetSocketAddress ANY =
+            new InetSocketAddress(System.getProperty("ashlar.test.address", "127.0.0.1"), 0);
 
     final List<Throwable> bugs = new ArrayList<>();
 
@@ -63,11 +64,16 @@ final class TestCluster implements AutoCloseable {
 
     /** Not started. */
     Peer create(int node, long incarnation, UUID cluster, long queueBytesMax) {
-        return create(node, incarnation, cluster, queueBytesMax, Optional.empty());
+        return create(
+                node, incarnation, cluster, queueBytesMax, Optional.empty(), Optional.empty());
     }
 
     Peer start(int node, TransportTls tls) {
-        Peer peer = create(node, 1, CLUSTER, SendQueue.BYTES_MAX, Optional.of(tls));
+        return start(node, 1, Optional.of(tls), Optional.empty());
+    }
+
+    Peer start(int node, long incarnation, Optional<TransportTls> tls, Optional<Ucx> ucx) {
+        Peer peer = create(node, incarnation, CLUSTER, SendQueue.BYTES_MAX, tls, ucx);
         start(peer);
         return peer;
     }
@@ -77,7 +83,8 @@ final class TestCluster implements AutoCloseable {
             long incarnation,
             UUID cluster,
             long queueBytesMax,
-            Optional<TransportTls> tls) {
+            Optional<TransportTls> tls,
+            Optional<Ucx> ucx) {
         TransportSettings settings =
                 new TransportSettings(
                         new ProcessId(node(node), incarnation),
@@ -89,7 +96,8 @@ final class TestCluster implements AutoCloseable {
                         bugs::add,
                         queueBytesMax,
                         isLaden::get,
-                        tls);
+                        tls,
+                        ucx);
         Peer peer = new Peer(new TcpTransport(settings, dataLoops(), loops.get(2), ANY, ANY));
         peer.transport.register(Lane.DATA, peer.data);
         peer.transport.register(Lane.LIVENESS, peer.liveness);

@@ -79,7 +79,7 @@ class TransportTlsTest {
                 members);
     }
 
-    private static TransportTls member(int id, boolean encryptsData) {
+    static TransportTls member(int id, boolean encryptsData) {
         return new TransportTls(tls(CA, id, Instant.now(), Membership.ANY), encryptsData);
     }
 
