@@ -49,6 +49,11 @@ final class Comparison {
                         .filter(subject -> subject.contestant.runs(row))
                         .map(subject -> new Rounds(subject, new ArrayList<>()))
                         .toList();
+        for (Rounds one : all) {
+            if (row.isCachedRead() && one.subject.cluster != null) {
+                initiator.fillCache(one.subject.store.lun());
+            }
+        }
         List<Rounds> order = new ArrayList<>(all);
         for (int round = 0; round < rounds; round++) {
             order.forEach(one -> one.results.add(once(one.subject, row, seconds)));

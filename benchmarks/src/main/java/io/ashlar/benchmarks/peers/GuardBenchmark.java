@@ -31,8 +31,11 @@ final class GuardBenchmark implements Runnable {
     private static final List<Row> ROWS =
             List.of(Row.WRITE_4K_32, Row.READ_4K_32, Row.WRITE_256K_8);
     private static final int PAIRS = 5;
-    private static final int SECONDS = 1;
-    private static final int WARM_UP_SECONDS = 4;
+    private static final int SECONDS = 2;
+
+    /** For each row. On two cores the JIT compilers of three nodes are busy for about a minute. */
+    private static final int WARM_UP_SECONDS = 20;
+
     private static final int MEBIBYTES = 256;
     private static final double SLOWER_MAX = 1.0 / 3;
     private static final double HEAP_MAX = 1.5;
@@ -101,6 +104,9 @@ final class GuardBenchmark implements Runnable {
                 initiator.run(ashlar.lun(), row.load(), WARM_UP_SECONDS);
             }
             for (Row row : ROWS) {
+                if (row.isCachedRead()) {
+                    initiator.fillCache(ashlar.lun());
+                }
                 List<Double> ratios = new ArrayList<>();
                 List<Double> heapBytes = new ArrayList<>();
                 for (int pair = 0; pair < PAIRS; pair++) {

@@ -62,6 +62,13 @@ final class Initiator {
         own(lun, new Load("fill", FILL_BYTES, 8), FILL_SECONDS_MAX);
     }
 
+    /** Reads everything twice: Ashlar puts a large read into the page cache when it repeats. */
+    void fillCache(Lun lun) {
+        for (int pass = 0; pass < 2; pass++) {
+            own(lun, new Load("readonce", FILL_BYTES, 8), FILL_SECONDS_MAX);
+        }
+    }
+
     /** Overwrites every 4 KiB block once, in random order. */
     void age(Lun lun) {
         own(lun, new Load("age", 4096, 64), FILL_SECONDS_MAX);

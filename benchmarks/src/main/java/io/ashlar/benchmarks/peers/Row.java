@@ -88,6 +88,10 @@ enum Row {
         return load != null && this != FIRST;
     }
 
+    boolean isCachedRead() {
+        return this == READ_4K_1 || this == READ_4K_32 || this == READ_256K_8;
+    }
+
     boolean isUncached() {
         return load != null && load.isReadOnce();
     }
