@@ -50,7 +50,8 @@ final class CuttableDisk implements AutoCloseable {
         this.mountPoint = Files.createDirectories(mountPoint);
         this.options = options;
         resize(kept, bytes);
-        run("mkfs.ext4", "-q", kept.toString());
+        // As the playbooks do. A node cannot release space into blocks that are reserved for root.
+        run("mkfs.ext4", "-q", "-m", "0", kept.toString());
     }
 
     /** Power is there: mounts it, as the last cut left it. */
