@@ -224,13 +224,13 @@ class LinkContractTest {
                         () -> load(one, room, isRunning), task -> new Thread(task).start());
         try {
             awaitProgress(one, two, Transport.UCX);
+            long tcpBytes = link(one, two).orElseThrow().tcpBytes();
             switch (fault) {
                 case AT_SENDER -> onWorkers(one, worker -> worker.fail("a test"));
                 case AT_RECEIVER -> onWorkers(two, worker -> worker.fail("a test"));
                 case SILENT -> onWorkers(two, UcxWorker::close);
             }
             await(() -> link(one, two).orElseThrow().fallbacks() == 1);
-            long tcpBytes = link(one, two).orElseThrow().tcpBytes();
             await(() -> link(one, two).orElseThrow().tcpBytes() > tcpBytes);
             if (fault == Fault.AT_RECEIVER) { // once is enough for the wait until the next offer
                 awaitProgress(one, two, Transport.UCX);
