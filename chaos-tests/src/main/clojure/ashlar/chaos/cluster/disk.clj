@@ -18,11 +18,12 @@
   (let [filler (io/file directory "filler")
         most (- (.getUsableSpace directory) (* 8 1024 1024))]
     (.orThrow (Program/run (Duration/ofMinutes 1) {} ["fallocate" "-l" (str most) (str filler)]))
-    ;; Ends with ENOSPC, after it has also taken the blocks that are reserved for root.
+    ;; Ends with ENOSPC, or after 16 steps of each size: the node releases its reserve meanwhile.
     (Program/run (Duration/ofMinutes 1) {}
                  ["sh" "-c" (str "for size in 16777216 1048576 65536 4096; do "
-                                 "while fallocate -o $(stat -c %s \"$0\") -l $size \"$0\"; do :; done; "
-                                 "done")
+                                 "for step in $(seq 16); do "
+                                 "fallocate -o $(stat -c %s \"$0\") -l $size \"$0\" || break; "
+                                 "done; done")
                   (str filler)])))
 
 (defn free! [directory]
