@@ -6,6 +6,8 @@ ashlar_host_address: "{{ ashlar_address }}"
 ashlar_host_addresses: ["{{ ashlar_host_address }}"]
 ashlar_secure: true
 ashlar_encrypt_data: true
+ashlar_transport: tcp
+ashlar_ucx_device: ""
 ashlar_failure_domain: "host-{{ ashlar_node_id }}"
 ashlar_voter_count: "{{ 3 if groups['ashlar_nodes'] | length >= 3 else 1 }}"
 ashlar_erase_devices: []

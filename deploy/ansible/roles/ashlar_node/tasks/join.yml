@@ -8,3 +8,6 @@
 - name: Join an open cluster
   ansible.builtin.include_tasks: join_open.yml
   when: not ashlar_node_joins_securely and inventory_hostname != ashlar_node_source
+
+- name: Apply ashlar_transport before the node starts
+  ansible.builtin.import_tasks: transport.yml

@@ -21,6 +21,14 @@
     fail_msg: ashlar_host_addresses is a list, such as [192.0.2.1, '2001:db8::1'].
     quiet: true
 
+- name: Look for a configuration
+  ansible.builtin.stat:
+    path: /etc/ashlar/node.yaml
+  register: ashlar_node_file
+
+- name: Check the transport, and install its libraries
+  ansible.builtin.import_tasks: prepare_transport.yml
+
 - name: Install the package
   ansible.builtin.import_tasks: package.yml
 
@@ -29,11 +37,6 @@
   loop: "{{ ashlar_disks | selectattr('device', 'defined') }}"
   loop_control:
     loop_var: disk
-
-- name: Look for a configuration
-  ansible.builtin.stat:
-    path: /etc/ashlar/node.yaml
-  register: ashlar_node_file
 
 - name: Note whether the node can serve after this run
   ansible.builtin.set_fact:

@@ -9,6 +9,12 @@
 - name: Read the node's security settings
   ansible.builtin.import_tasks: read_configuration.yml
 
+- name: Check that the node can keep its transport
+  ansible.builtin.import_tasks: check_transport.yml
+  vars:
+    secure: true
+    transport: "{{ ashlar_node_transport }}"
+
 # Its configuration may be secure already, if an earlier run ended before the restart.
 - name: Find out whether the running node is open
   ansible.builtin.uri:

@@ -20,6 +20,9 @@
 - name: Apply ashlar_encrypt_data
   ansible.builtin.import_tasks: encryption.yml
 
+- name: Apply ashlar_transport
+  ansible.builtin.import_tasks: transport.yml
+
 - name: Make the directory for the unit's drop-ins
   ansible.builtin.file:
     path: /etc/systemd/system/ashlar.service.d
@@ -50,7 +53,8 @@
   ansible.builtin.set_fact:
     ashlar_node_needs_restart: >-
       {{ ashlar_node_file.stat.exists
-         and (ashlar_node_settings.changed or ashlar_node_options.changed or ashlar_node_encryption.changed) }}
+         and (ashlar_node_settings.changed or ashlar_node_options.changed or ashlar_node_encryption.changed
+              or ashlar_node_transport_setting.changed or ashlar_node_device_setting.changed) }}
 
 - name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: health.yml

@@ -76,6 +76,15 @@
   vars:
     text: "{{ hostvars[ansible_play_hosts[0]].ashlar_node_source_text.content }}"
 
+- name: Check the transport against the cluster's security
+  ansible.builtin.import_tasks: check_transport.yml
+  vars:
+    secure: "{{ ashlar_node_joins_securely }}"
+
+- name: Apply ashlar_transport before the first node starts
+  ansible.builtin.include_tasks: transport.yml
+  when: ashlar_node_is_first_run and inventory_hostname == ashlar_node_source
+
 - name: Start the node that issues the join tokens
   ansible.builtin.systemd:
     name: ashlar
