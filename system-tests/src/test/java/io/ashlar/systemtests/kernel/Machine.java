@@ -14,6 +14,9 @@ import java.util.List;
  * @param options of QEMU, beside those that every guest has
  */
 record Machine(List<String> program, List<String> options) {
+    /** The mount tag of {@link #withHostFiles}. */
+    static final String HOST_FILES = "host";
+
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
     /**
@@ -28,23 +31,40 @@ record Machine(List<String> program, List<String> options) {
         program.add("qemu-system-x86_64");
         return new Machine(
                 program,
-                List.of(
-                        "-accel",
-                        image.accelerator(),
-                        "-kernel",
-                        image.kernel().toString(),
-                        "-initrd",
-                        image.archive().toString(),
-                        "-append",
-                        "console=ttyS0 quiet panic=-1 net.ifnames=0 random.trust_cpu=on mitigations=off"
-                                + " tsc=reliable nowatchdog audit=0 ashlar.address="
-                                + fabric.guestAddress()
-                                + " ashlar.initiator="
-                                + initiatorName,
+                fromMemory(
+                        image,
+                        " ashlar.address=%s ashlar.initiator=%s"
+                                .formatted(fabric.guestAddress(), initiatorName),
                         "-netdev",
                         "tap,id=net0,script=no,downscript=no,ifname=" + Fabric.TAP,
                         "-device",
                         "virtio-net-pci,netdev=net0,romfile="));
+    }
+
+    /** Boots from its memory, without a network, and can read this machine's files over 9P. */
+    static Machine withHostFiles(GuestImage image) {
+        return new Machine(
+                List.of("qemu-system-x86_64"),
+                fromMemory(
+                        image,
+                        "",
+                        "-virtfs",
+                        "local,path=/,readonly=on,security_model=none,multidevs=remap,mount_tag="
+                                + HOST_FILES));
+    }
+
+    private static List<String> fromMemory(
+            GuestImage image, String kernelOptions, String... devices) {
+        List<String> options = new ArrayList<>(List.of("-accel", image.accelerator()));
+        options.addAll(List.of("-kernel", image.kernel().toString()));
+        options.addAll(List.of("-initrd", image.archive().toString()));
+        options.add("-append");
+        options.add(
+                "console=ttyS0 quiet panic=-1 net.ifnames=0 random.trust_cpu=on mitigations=off"
+                        + " tsc=reliable nowatchdog audit=0"
+                        + kernelOptions);
+        options.addAll(List.of(devices));
+        return options;
     }
 
     /**
