@@ -80,9 +80,13 @@ public final class Ucx implements AutoCloseable {
                 ucx.contexts.put(Medium.SHM, new UcpContext(parameters("sysv")));
             }
             if (device.isPresent()) {
-                ucx.contexts.put(
-                        Medium.RDMA,
-                        new UcpContext(parameters("rc").setConfig("NET_DEVICES", device.get())));
+                // Links have their own heartbeats. With UCX's keepalive, UCX 1.13 fails an
+                // assertion when an endpoint is closed before the peer has answered.
+                UcpParams rdma =
+                        parameters("rc")
+                                .setConfig("NET_DEVICES", device.get())
+                                .setConfig("KEEPALIVE_INTERVAL", "inf");
+                ucx.contexts.put(Medium.RDMA, new UcpContext(rdma));
             }
             return ucx;
         } catch (UcxException e) {
@@ -113,8 +117,7 @@ public final class Ucx implements AutoCloseable {
         }
         if (!Files.isDirectory(Path.of("/dev/infiniband"))) {
             throw new Unavailable(
-                    "/dev/infiniband is missing; load the module ib_uverbs, and under systemd set"
-                            + " PrivateDevices=no");
+                    "/dev/infiniband is missing; load the module ib_uverbs before the node starts");
         }
     }
 

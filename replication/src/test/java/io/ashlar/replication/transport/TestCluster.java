@@ -23,6 +23,8 @@ final class TestCluster implements AutoCloseable {
     static final UUID CLUSTER = new UUID(7, 9);
     private static final InetSocketAddress ANY =
             new InetSocketAddress(System.getProperty("ashlar.test.address", "127.0.0.1"), 0);
+    private static final Duration TIMEOUT =
+            Duration.ofSeconds(Long.getLong("ashlar.test.timeoutSeconds", 20));
 
     final List<Throwable> bugs = new ArrayList<>();
 
@@ -129,10 +131,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     static void await(Callable<Boolean> condition) {
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(5))
-                .until(condition);
+        Awaitility.await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(5)).until(condition);
     }
 
     @Override
