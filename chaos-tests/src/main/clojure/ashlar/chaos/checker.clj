@@ -1,5 +1,5 @@
 (ns ashlar.chaos.checker
-  "Runs all checkers on a run: {:history :logs :replicas :options :violations :problems}.
+  "Runs all checkers on a run: {:history :logs :replicas :links :options :violations :problems}.
 
   `ashlar.chaos.calls` describes the history, and each checker the calls of its workload. The options
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
@@ -11,6 +11,7 @@
             [ashlar.chaos.checker.replicas :as replicas]
             [ashlar.chaos.checker.snapshot :as snapshot]
             [ashlar.chaos.checker.transfer :as transfer]
+            [ashlar.chaos.checker.transport :as transport]
             [ashlar.chaos.checker.verdict :as verdict]
             [ashlar.chaos.waits :as waits]
             [clojure.string :as str])
@@ -86,6 +87,8 @@
                        [:replicas #(replicas/check (:replicas run))]
                        [:logs #(logs/check (:logs run) faults)]
                        [:completion #(check-completion (:problems run))])
+        analyses (cond-> analyses
+                   (= :ucx (:transport options)) (conj [:transport #(transport/check (:links run))]))
         checkers (apply array-map (mapcat (fn [[id analysis]] [id (bounded analysis-limit analysis)]) analyses))]
     {:valid? (verdict/combine (map :valid? (vals checkers)))
      :checkers checkers

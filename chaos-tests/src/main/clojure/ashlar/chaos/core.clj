@@ -12,6 +12,7 @@
             [ashlar.chaos.concurrent :as concurrent]
             [ashlar.chaos.generator :as generator]
             [ashlar.chaos.history :as history]
+            [ashlar.chaos.links :as links]
             [ashlar.chaos.nemesis :as nemesis]
             [ashlar.chaos.paths :as paths]
             [ashlar.chaos.replicas :as replicas]
@@ -60,20 +61,40 @@
                          #(let [completion (read! process)]
                             (or (= :ok (:type completion)) (:hard-error? completion))))))
 
+(defn- inject-faults!
+  "Returns when the time is up and the cluster has healed."
+  [{:keys [cluster stop interrupted say] :as env} {:keys [seed minutes faults]}]
+  (future (deref interrupted (long (* minutes 60000)) nil)
+          (deliver stop true))
+  (guarded env "fault" #(nemesis/run-episodes! env (generator/episodes seed faults)))
+  (say "the faults have ended")
+  (nemesis/await-health! cluster interrupted))
+
+(defn- observing-links
+  "Calls `f`. In a run on UCX, notes the state of the links before, during and after the call."
+  [{:keys [cluster interrupted links]} {:keys [transport]} f]
+  (if (= :ucx transport)
+    (let [done (promise)
+          before (links/settled cluster interrupted)
+          during (links/watch cluster done)]
+      (try
+        (f)
+        (finally (deliver done true)))
+      (let [observed {:before before :during @during :after (links/settled cluster interrupted)}]
+        (when-not (realized? interrupted)
+          (reset! links observed))))
+    (f)))
+
 (defn- exercise!
   "Runs the workloads and the faults. Returns the final state of the replicas."
-  [{:keys [cluster stop interrupted say] :as env} {:keys [seed minutes faults] :as options}]
+  [{:keys [cluster interrupted say] :as env} {:keys [seed faults] :as options}]
   (let [opened (mapv (fn [workload] [workload ((workloads workload) env)]) (:workloads options))
         env (assoc env :volumes (mapcat (comp :volumes second) opened))
         done (promise)
         workers (start-workers! env opened seed done)]
     (say "the workloads are running")
-    (future (deref interrupted (long (* minutes 60000)) nil)
-            (deliver stop true))
-    (guarded env "fault" #(nemesis/run-episodes! env (generator/episodes seed faults)))
-    (say "the faults have ended")
     (try
-      (nemesis/await-health! cluster interrupted)
+      (observing-links env options #(inject-faults! env options))
       (finally
         (deliver done true)
         (concurrent/join workers)))
@@ -84,8 +105,8 @@
 
 (defn run-test!
   "Runs a test against a healthy cluster, undoes its faults, and deletes its volumes and hosts.
-  `options` has the :seed, the :minutes, and the kinds of :faults and :workloads. Delivering the
-  promise `interrupted` ends the run early. `say` prints a line of progress.
+  `options` has the :seed, the :minutes, the :transport, and the kinds of :faults and :workloads.
+  Delivering the promise `interrupted` ends the run early. `say` prints a line of progress.
 
   Returns what `ashlar.chaos.checker/check` takes, with the :problems that kept the run from
   going as planned, and the protocol :violations that hosts have seen."
@@ -95,7 +116,7 @@
   (let [env {:cluster cluster :say say :interrupted interrupted :stop (promise)
              :target (:target (cluster/ask cluster "/v1/status"))
              :scratch (scratch/scratch cluster) :paths (paths/open cluster)
-             :recorder (history/recorder) :hosts (atom []) :problems (atom [])}
+             :recorder (history/recorder) :hosts (atom []) :problems (atom []) :links (atom nil)}
         replicas (guarded env "run" #(exercise! env options))
         violations (guarded env "hosts" #(mapv str (mapcat client/disconnect @(:hosts env))))]
     (guarded env "paths" #(paths/close! (:paths env)))
@@ -103,6 +124,7 @@
     {:history (history/events (:recorder env))
      :logs (guarded env "logs" #(cluster/logs cluster))
      :replicas (or replicas {:error "the run did not reach its end"})
+     :links @(:links env)
      :options options
      :violations violations
      :problems @(:problems env)}))

@@ -52,13 +52,14 @@
         true)
       (finally (cluster/close! deployed)))))
 
-(defn- open-local [{:keys [build] :as options} directory]
+(defn- open-local [{:keys [build transport] :as options} directory]
   (let [isolated? (Boolean/getBoolean "ashlar.isolated")
-        {:keys [faults]} (options/select-faults options (local/missing isolated?))]
+        {:keys [faults]} (options/select-faults options (local/missing isolated? transport))]
     (say "starting a cluster of three nodes")
     (local/open {:home (or build (home))
                  :directory directory
                  :isolated? isolated?
+                 :transport transport
                  :primitives (set (keep (comp :primitive generator/faults) faults))})))
 
 (defn- record-run [{:keys [inventory] :as options} directory interrupted]

@@ -32,6 +32,8 @@
     :parse-fn #(if (= "none" %) [] (parse-kinds %)) :validate (among (keys generator/faults))]
    [nil "--workloads LIST" "Workloads, separated by commas; default: all"
     :parse-fn parse-kinds :validate (among (keys core/workloads))]
+   [nil "--transport NAME" "tcp, or ucx, which also checks that the links use it; default: tcp"
+    :parse-fn keyword :validate [#{:tcp :ucx} "choose from tcp, ucx"]]
    [nil "--store DIR" "Where each run gets a directory; default: chaos-tests/target/store"]
    [nil "--build DIR" "The source tree whose build the local cluster runs; default: this one"]
    [nil "--inventory FILE" "Tests a deployed cluster over SSH"]

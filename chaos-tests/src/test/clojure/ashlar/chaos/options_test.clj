@@ -20,6 +20,7 @@
     #"whole number" ["--seed" "x"]
     #"choose from kill," ["--faults" "kill,fire"]
     #"choose from register," ["--workloads" ""]
+    #"choose from tcp, ucx" ["--transport" "rdma"]
     #"needs --inventory" ["--dry-run"]
     #"unexpected argument: 5" ["5"]))
 

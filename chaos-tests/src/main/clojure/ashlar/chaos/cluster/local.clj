@@ -1,6 +1,7 @@
 (ns ashlar.chaos.cluster.local
   "A development cluster of three nodes on this machine. As root, each node gets a network
-  namespace and a disk that can lose power."
+  namespace and a disk that can lose power. On UCX the nodes share one network namespace, because
+  UCX's shared memory needs that."
   (:require [ashlar.chaos.cluster :as cluster]
             [ashlar.chaos.cluster.disk :as disk]
             [ashlar.chaos.cluster.network :as network]
@@ -33,14 +34,16 @@
 (defn missing
   "The kinds of fault that this machine lacks something for: {kind reason}. `isolated?` says that
   this process is root, in network and mount namespaces of its own."
-  [isolated?]
+  [isolated? transport]
   (let [disks (cond
                 (not isolated?) "needs root"
                 (not (installed? "qemu-storage-daemon")) "needs the package qemu-system-common"
                 (not (installed? "qemu-img")) "needs the package qemu-utils"
                 (not (every? #(.exists (io/file "/dev" %)) ["fuse" "loop-control"]))
                 "needs FUSE and loop devices")]
-    (into {} (filter val) {:partition (when-not isolated? "needs root and the package iproute2")
+    (into {} (filter val) {:partition (cond
+                                        (= :ucx transport) "shared memory cannot be partitioned"
+                                        (not isolated?) "needs root and the package iproute2")
                            :power-loss disks
                            :full-disk disks
                            :clock-jump (when-not (faketime-library)
@@ -103,9 +106,9 @@
 (defn- dev
   "Runs `ashlar dev` on a node's server, or outside all of them."
   (^DevCluster [local] (dev local nil))
-  (^DevCluster [{:keys [^File home work isolated? ^Rack rack subnet first-node] :as local} node]
+  (^DevCluster [{:keys [^File home work bridged? ^Rack rack subnet first-node] :as local} node]
    (let [prefix (when node
-                  (concat (when isolated? (network/prefix node)) (when rack (.prefix rack node))))]
+                  (concat (when bridged? (network/prefix node)) (when rack (.prefix rack node))))]
      (DevCluster. (.toPath home) (.toPath (io/file work "cluster"))
                   (DevCluster$Site. (vec prefix) subnet first-node) (int port-offset)
                   ^java.util.List node-options ^java.util.Map (environment local node)))))
@@ -171,8 +174,8 @@
 (defn- kill! [local nodes]
   (end! local nodes ProcessHandle/.destroyForcibly))
 
-(defn- prepare-server! [{:keys [isolated? ^Rack rack] :as local} node]
-  (when isolated? (network/add-node! node))
+(defn- prepare-server! [{:keys [bridged? ^Rack rack] :as local} node]
+  (when bridged? (network/add-node! node))
   (some-> rack (.start (int node)))
   (set-clock! local node 0))
 
@@ -231,7 +234,7 @@
   (kill! local (keys @processes))
   (run! #(archive-console! local %) (range 1 (inc @last-node))))
 
-(defrecord Local [home work isolated? rack faketime subnet first-node
+(defrecord Local [home work isolated? bridged? transport rack faketime subnet first-node
                   members last-node processes partitions]
   cluster/Cluster
   (nodes [_] @members)
@@ -241,7 +244,7 @@
     (stop-all! this)
     (into (sorted-map) (for [node (range 1 (inc @last-node))]
                          [node (slurp (log-file this node))])))
-  (unsupported [_] (missing isolated?))
+  (unsupported [_] (missing isolated? transport))
   (inject! [this fault] (inject this fault))
   (undo! [this fault] (undo this fault))
   (close! [this]
@@ -249,27 +252,28 @@
     (some-> ^Rack rack .close)
     (delete-tree! work)))
 
-(defn- found! [{:keys [members subnet first-node] :as local}]
-  (dev! (dev local) "--no-start" "--address" (str subnet first-node)
-        "--port-offset" (str port-offset))
+(defn- found! [{:keys [members subnet first-node transport] :as local}]
+  (apply dev! (dev local) "--no-start" "--address" (str subnet first-node)
+         "--port-offset" (str port-offset) (when (= :ucx transport) ["--transport" "ucx"]))
   (concurrent/in-parallel #(do (prepare-server! local %) (start! local %)) @members)
   (.start (dev local)))
 
 (defn open
   "Starts a cluster of the build in `home`. Its data is in `directory` until it is closed.
   Only what the kinds of fault in `primitives` need is set up. Asking for the logs stops the nodes."
-  [{:keys [home directory isolated? primitives]}]
+  [{:keys [home directory isolated? transport primitives]}]
   (let [work (.getAbsoluteFile (io/file directory "work"))
         _ (.mkdirs work)
         ;; No discards: replaying that of a full disk's filler would write it as zeros.
         rack (when (some #{:power-loss :full-disk} primitives)
                (Rack. (.toPath (io/file work "cluster")) disk-bytes "nodiscard"))
+        bridged? (and isolated? (not= :ucx transport))
         loopback (format "127.66.%d." (mod (.pid (ProcessHandle/current)) 256))
         local (map->Local {:home (io/file home) :work work
-                           :isolated? isolated? :rack rack
+                           :isolated? isolated? :bridged? bridged? :transport transport :rack rack
                            :faketime (when (some #{:clock-jump} primitives) (faketime-library))
-                           :subnet (if isolated? network/subnet loopback)
-                           :first-node (if isolated? network/first-node 1)
+                           :subnet (if bridged? network/subnet loopback)
+                           :first-node (if bridged? network/first-node 1)
                            :members (atom [1 2 3]) :last-node (atom 3)
                            :processes (atom {}) :partitions (atom {})})]
     (try
