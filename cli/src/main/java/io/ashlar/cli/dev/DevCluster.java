@@ -227,7 +227,7 @@ final class DevCluster {
                 return null; // another one has its addresses
             }
             if (status.inTouch()) {
-                nodes().forEach(node -> node.noteKnown(find(status, node) != null));
+                nodes().forEach(node -> node.noteKnown(find(status, node) != null, status.index()));
             }
             return status;
         } catch (CliException e) {

@@ -75,19 +75,33 @@ final class DevNode {
         return Files.exists(removed());
     }
 
-    /** Notes whether the cluster knows it. One that is yet to join is not missed. */
-    void noteKnown(boolean isKnown) {
+    /**
+     * Notes whether the cluster knows it. A view from before it joined does not count: a node that
+     * has just started shows such views while it replays its log.
+     *
+     * @param index the view's log index
+     */
+    void noteKnown(boolean isKnown, long index) {
         Path note = isKnown ? joined() : removed();
-        if (Files.exists(note)
-                || !Files.exists(directory)
-                || (!isKnown && !Files.exists(joined()))) {
+        if (Files.exists(note) || !Files.exists(directory)) {
             return;
         }
         try {
-            Files.createFile(note);
+            if (isKnown || hadJoinedBy(index)) {
+                Files.writeString(note, Long.toString(index));
+            }
         } catch (IOException e) {
             throw CliException.failed(note + " cannot be written: " + e.getMessage());
         }
+    }
+
+    /** Earlier releases left the file empty. */
+    private boolean hadJoinedBy(long index) throws IOException {
+        if (!Files.exists(joined())) {
+            return false;
+        }
+        String noted = Files.readString(joined()).strip();
+        return !noted.matches("[0-9]{1,18}") || Long.parseLong(noted) <= index;
     }
 
     /**

@@ -109,6 +109,19 @@ class DevNodeTest {
         assertThat(directory.resolve("node1/data-3/replaces-" + id)).exists();
     }
 
+    /** A restarted node that replays its log shows the cluster as it was before others joined. */
+    @Test
+    void anOldViewDoesNotMarkANodeAsRemoved() throws IOException {
+        DevNode node = new DevNode(SETTINGS, directory, 4);
+        node.prepare(false);
+        node.noteKnown(false, 10);
+        node.noteKnown(true, 100);
+        node.noteKnown(false, 50);
+        assertThat(node.isRemoved()).isFalse();
+        node.noteKnown(false, 200);
+        assertThat(node.isRemoved()).isTrue();
+    }
+
     /** Protects who writes digits in another way: what programs read does not depend on that. */
     @Test
     void theConfigurationIsTheSameInEveryLanguage() throws IOException {
