@@ -19,6 +19,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Volumes: making, finding, moving, resizing and deleting them. */
 class VolumesApiTest extends ApiFixture {
+    /** A 404 says that nothing was changed, which is untrue if the volume existed for a moment. */
+    @Test
+    void aVolumeThatIsDeletedAtOnceIsNotReportedAsNeverCreated() {
+        metadata.watch(
+                Runnable::run,
+                state ->
+                        state.volumeNamed("a")
+                                .map(v -> new Command.DeleteVolume(v.id(), v.accessEpoch()))
+                                .ifPresent(metadata::apply));
+        ApiResponse response = send("POST", "/v1/volumes", "{\"name\": \"a\", \"bytes\": 4096}");
+        assertThat(failure(response, 503).code()).isEqualTo("unknown_outcome");
+    }
+
     /** Protects the way from a request to a volume, and its even spread over the nodes. */
     @Test
     void createsListsShowsAndDeletesAVolume() {
