@@ -2,11 +2,23 @@
 # What tests need besides the JDK and Maven: root and Debian packages. Sourced by bin/test.
 #
 # A test declares a need with the JUnit tag "needs.root" or "needs.PACKAGE". Tests that run as root
-# may use every package of the list.
+# may use every package in PACKAGES.
 
 PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
     qemu-system-x86 iproute2 xz-utils zstd sqlite3 shellcheck openssl curl libucx0
     ansible ansible-lint systemd systemd-container mmdebstrap openssh-client libvirt-clients libxml2-utils)
+
+# Packages that one suite needs. They are installed only for that suite, and for a test that is
+# run by name and has the package's tag.
+declare -A SUITE_PACKAGES=(
+    [interfaces]="chromium-driver prometheus"
+)
+
+# Packages that would start a service of the same name. Tests start their own servers.
+MASKED_SERVICES=(prometheus)
+
+# The arguments of bin/test.
+TEST_ARGUMENTS=("$@")
 
 # The tags of the tests that cannot run here.
 UNMET_TAGS=()
@@ -15,21 +27,54 @@ is_available() {
     dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null | grep -qx installed
 }
 
+# The source files of the tests that -Dit.test names.
+named_tests() {
+    local argument names name
+    for argument in "${TEST_ARGUMENTS[@]}"; do
+        [[ $argument = -Dit.test=* ]] || continue
+        IFS=, read -ra names <<< "${argument#*=}"
+        for name in "${names[@]%%#*}"; do
+            find ./*/src/test -name "${name##*.}.java"
+        done
+    done
+}
+
+# What the suites in SUITES and the named tests need.
+needed_packages() {
+    local suite package sources
+    printf '%s\n' "${PACKAGES[@]}"
+    mapfile -t sources < <(named_tests)
+    for suite in "${!SUITE_PACKAGES[@]}"; do
+        for package in ${SUITE_PACKAGES[$suite]}; do
+            if [[ " ${SUITES[*]} " = *" $suite "* ]] || grep -qF "@Tag(\"needs.$package\")" /dev/null "${sources[@]}"; then
+                echo "$package"
+            fi
+        done
+    done
+}
+
 missing_packages() {
     local package
-    for package in "${PACKAGES[@]}"; do
+    for package in $(needed_packages); do
         is_available "$package" || echo "$package"
     done
 }
 
 # install_packages PACKAGE...: as root, or through a sudo that asks for no password
 install_packages() {
-    local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 -q -y)
+    local as_root=() service
     if [ "$(id -u)" != 0 ]; then
         sudo -n true 2> /dev/null || return 1
-        apt=(sudo -n "${apt[@]}")
+        as_root=(sudo -n)
     fi
+    local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 -q -y)
     echo "installing: $*"
+    for service in "${MASKED_SERVICES[@]}"; do
+        if [[ " $* " = *" $service "* && -d /etc/systemd/system && ! -e /etc/systemd/system/$service.service ]]; then
+            echo "masking $service.service, so that it does not start"
+            "${as_root[@]}" ln -s /dev/null "/etc/systemd/system/$service.service" || return 1
+        fi
+    done
     "${apt[@]}" update > /dev/null && "${apt[@]}" install --no-install-recommends "$@" > /dev/null
 }
 
