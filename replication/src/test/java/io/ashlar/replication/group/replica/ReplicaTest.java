@@ -101,7 +101,8 @@ class ReplicaTest {
             replica.append(entry(3, TOO_MANY_BLOCKS), data(TOO_MANY_BLOCKS), false, stored::add);
             replica.endLearning(log, 2, 3, stored::add);
             replica.append(entry(4, 1), data(1), false, stored::add);
-            for (int answer = 0; answer < 5; answer++) {
+            // One task can carry several answers.
+            while (stored.size() < 4) {
                 shard.runOne();
             }
             assertThat(stored).containsExactly(true, false, true, false);
