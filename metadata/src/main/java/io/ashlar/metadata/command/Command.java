@@ -17,6 +17,7 @@ import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.CopyPointRecord;
 import io.ashlar.metadata.state.Durability;
+import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
@@ -555,6 +556,9 @@ public sealed interface Command {
 
     /** Gives a node a free range of NVMe controller ids, unless it has one. */
     record ClaimControllerRange(NodeId node) implements Command {}
+
+    /** Sets a mute, or removes it if it is not active at {@code nowMillis}. */
+    record MuteHealth(HealthMute mute, long nowMillis) implements Command {}
 
     /** Forgets a host that has no mappings, and its secrets. */
     record DeleteHost(String host) implements Command {}

@@ -97,6 +97,7 @@ public final class ControlStateMachine {
             case Command.SetNqn c -> HostRules.setNqn(step, c);
             case Command.SetNvmeKeys c -> HostRules.setNvmeKeys(step, c);
             case Command.ClaimControllerRange c -> NodeRules.claimControllerRange(step, c);
+            case Command.MuteHealth c -> HealthMuteRules.set(step, c);
             case Command.DeleteHost c -> HostRules.delete(step, c);
             case Command.MapVolume c -> HostRules.map(step, c);
             case Command.UnmapVolume c -> HostRules.unmap(step, c);

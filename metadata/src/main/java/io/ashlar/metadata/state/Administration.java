@@ -14,21 +14,28 @@ import java.util.TreeMap;
  *
  * @param audit the newest entries of the audit log, in order
  * @param requests those with a key, by it
+ * @param mutes of health conditions, some of which may have expired
  */
-public record Administration(List<AuditEntry> audit, SortedMap<String, DoneRequest> requests) {
+public record Administration(
+        List<AuditEntry> audit, SortedMap<String, DoneRequest> requests, List<HealthMute> mutes) {
     public static final Administration EMPTY =
-            new Administration(List.of(), Collections.emptySortedMap());
+            new Administration(List.of(), Collections.emptySortedMap(), List.of());
 
     public Administration {
         audit = List.copyOf(audit);
         requests = Collections.unmodifiableSortedMap(new TreeMap<>(requests));
+        mutes = List.copyOf(mutes);
+    }
+
+    public Administration withMutes(List<HealthMute> newMutes) {
+        return new Administration(audit, requests, newMutes);
     }
 
     public Administration with(AuditEntry entry) {
         List<AuditEntry> more = new ArrayList<>(audit);
         more.add(entry);
         int excess = Math.max(0, more.size() - Limits.AUDIT_ENTRIES_MAX);
-        return new Administration(more.subList(excess, more.size()), requests);
+        return new Administration(more.subList(excess, more.size()), requests, mutes);
     }
 
     public Administration with(String key, DoneRequest request) {
@@ -43,6 +50,6 @@ public record Administration(List<AuditEntry> audit, SortedMap<String, DoneReque
                                     .thenComparing(Map.Entry::getKey))
                     .ifPresent(oldest -> more.remove(oldest.getKey()));
         }
-        return new Administration(audit, more);
+        return new Administration(audit, more, mutes);
     }
 }

@@ -110,5 +110,10 @@ public final class Limits {
     /** Letters of an answer that is remembered. */
     public static final int ANSWER_MAX = 4096;
 
+    public static final int HEALTH_MUTES_MAX = 256;
+
+    /** Characters of the subject of a health condition. */
+    public static final int HEALTH_SUBJECT_MAX = 128;
+
     private Limits() {}
 }

@@ -148,6 +148,7 @@ final class CommandCodec {
     private static final int RETURN_NODE_WITH_PORTALS = 111;
     private static final int SET_NVME_KEYS = 112;
     private static final int CLAIM_CONTROLLER_RANGE = 113;
+    private static final int MUTE_HEALTH = 114;
 
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
@@ -417,6 +418,10 @@ final class CommandCodec {
             }
             case Command.ClaimControllerRange(var node) ->
                     Fields.writeNode(out.writeByte(CLAIM_CONTROLLER_RANGE), node);
+            case Command.MuteHealth(var mute, long nowMillis) -> {
+                HealthMuteCodec.write(out.writeByte(MUTE_HEALTH), mute);
+                out.writeLong(nowMillis);
+            }
             case Command.SetNqn(var host, var nqn, boolean isIts) -> {
                 Fields.writeText(out.writeByte(SET_NQN), host);
                 Fields.writeText(out, nqn);
@@ -764,6 +769,7 @@ final class CommandCodec {
                             SealedCodec.readNvmeKeys(in),
                             SealedCodec.readNvmeKeys(in));
             case CLAIM_CONTROLLER_RANGE -> new Command.ClaimControllerRange(Fields.readNode(in));
+            case MUTE_HEALTH -> new Command.MuteHealth(HealthMuteCodec.read(in), Wire.readLong(in));
             case SET_NQN ->
                     new Command.SetNqn(
                             Fields.readText(in), Fields.readText(in), Wire.readBoolean(in));

@@ -62,6 +62,9 @@ final class ControlStateCodec {
     /** The first version with NVMe keys of hosts and claimed ranges of controller ids. */
     private static final int VERSION_WITH_NVME_KEYS = 22;
 
+    /** The first version with mutes of health conditions. */
+    private static final int VERSION_WITH_MUTES = 23;
+
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
     private static final int CREATED = 0;
@@ -111,6 +114,7 @@ final class ControlStateCodec {
         PortalCodec.writeNodes(out, state.nodes().values());
         SealedCodec.writeNvmeHosts(out, state.hosts().values());
         NvmeCodec.writeRanges(out, state.nodes().values());
+        HealthMuteCodec.writeAll(out, state.administration().mutes());
         AccessCodec.write(out, state.access());
     }
 
@@ -196,6 +200,9 @@ final class ControlStateCodec {
         if (version >= VERSION_WITH_NVME_KEYS) {
             SealedCodec.readNvmeHosts(in, hosts);
             NvmeCodec.readRanges(in, nodes);
+        }
+        if (version >= VERSION_WITH_MUTES) {
+            administration = administration.withMutes(HealthMuteCodec.readAll(in));
         }
         return new ControlState(
                 index,

@@ -38,7 +38,7 @@ public final class SnapshotCodec {
      * keys; since 21 a node can have several portals; since 22 hosts have NVMe keys, and nodes
      * claim ranges of controller ids.
      */
-    private static final int VERSION = 22;
+    private static final int VERSION = 23;
 
     private static final Frame FRAME =
             new Frame(

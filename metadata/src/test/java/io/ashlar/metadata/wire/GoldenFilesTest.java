@@ -69,7 +69,8 @@ class GoldenFilesTest {
                     new Written("entry-v1-nqns", 80),
                     new Written("entry-v1-assigned-luns", 81),
                     new Written("entry-v1-access", 86),
-                    new Written("entry-v1-nvme-keys", 88));
+                    new Written("entry-v1-nvme-keys", 88),
+                    new Written("entry-v1-mutes", 89));
 
     @Test
     void commandsAreWrittenAsTheyWere() throws IOException {

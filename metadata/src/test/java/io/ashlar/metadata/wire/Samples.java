@@ -20,6 +20,7 @@ import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
@@ -66,7 +67,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 88;
+    public static final int KINDS = 89;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -309,6 +310,9 @@ public final class Samples {
                             random.nextInt(2) == 0 ? SealedNvmeKeys.NONE : nvmeKeys(),
                             nvmeKeys());
             case 87 -> new Command.ClaimControllerRange(node());
+            case 88 ->
+                    new Command.MuteHealth(
+                            new HealthMute("NODE_DOWN", name(), random.nextInt(4)), 1);
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0

@@ -25,6 +25,7 @@ import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
@@ -80,7 +81,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withNvme,
                     SnapshotHistory::withAccess,
                     SnapshotHistory::withPortals,
-                    SnapshotHistory::withNvmeKeys);
+                    SnapshotHistory::withNvmeKeys,
+                    SnapshotHistory::withMutes);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -417,6 +419,13 @@ final class SnapshotHistory {
                 new Command.RegisterNode(node.withNvme("192.0.2.1:4420")),
                 new Command.SetNqn("one-way", "nqn.2014-08.org.example:one", true),
                 new Command.SetNqn("one-way", "nqn.2014-08.org.example:two", true));
+    }
+
+    private static Snapshot withMutes(Snapshot snapshot) {
+        return after(
+                snapshot,
+                new Command.MuteHealth(new HealthMute("CLUSTER_OPEN", "", 2000), 1000),
+                new Command.MuteHealth(new HealthMute("NODE_DOWN", "node/2", 3000), 1000));
     }
 
     /** A host with all three keys, and a node that has claimed controller ids. */
