@@ -11,6 +11,13 @@ public final class AccessSchemas {
     /** An API token, without its secret. */
     public record Token(String name, String role, String created, @Nullable String expires) {}
 
+    /**
+     * Who the caller is.
+     *
+     * @param token its name; absent if the API is open
+     */
+    public record Identity(String role, @Nullable String token) {}
+
     /** A request for an API token. */
     public record CreateToken(
             @Nullable String name, @Nullable String role, @Nullable Long lifetimeSeconds) {}

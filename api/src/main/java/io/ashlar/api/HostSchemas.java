@@ -43,6 +43,22 @@ public final class HostSchemas {
             @Nullable Chap dhchap,
             @Nullable Boolean tls) {}
 
+    /**
+     * An iSCSI session or an NVMe controller.
+     *
+     * @param host the name by which the cluster knows the host, else the one it connected with
+     * @param protocol {@code iscsi} or {@code nvme}
+     * @param initiatorPort tells the host's paths to one node apart
+     */
+    public record HostPath(String host, int node, String protocol, String initiatorPort) {}
+
+    /**
+     * The paths that hosts have now.
+     *
+     * @param silent nodes that do not respond, whose paths are missing
+     */
+    public record HostPaths(List<HostPath> paths, List<Integer> silent) {}
+
     /** Request: a new host group. */
     public record CreateHostGroup(@Nullable String name) {}
 

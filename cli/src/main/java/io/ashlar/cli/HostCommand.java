@@ -93,6 +93,23 @@ final class HostCommand {
     }
 
     @Command(
+            name = "paths",
+            description = "List the iSCSI sessions and NVMe controllers that hosts have now.")
+    void paths(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/paths");
+        HostSchemas.HostPaths all = Views.of(json, HostSchemas.HostPaths.class);
+        all.silent()
+                .forEach(node ->
+                        connection.warn(
+                                "node " + node + " does not respond; its paths are missing"));
+        Table table = new Table("HOST", "NODE", "PROTOCOL", "INITIATOR PORT");
+        all.paths()
+                .forEach(path ->
+                        table.row(path.host(), path.node(), path.protocol(), path.initiatorPort()));
+        connection.print(json, table::render);
+    }
+
+    @Command(
             name = "chap",
             description = {
                 "Require a host to authenticate with CHAP at each login, or turn that off.",

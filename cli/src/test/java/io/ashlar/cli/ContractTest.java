@@ -93,6 +93,8 @@ class ContractTest {
             answer = "{\"bytes\": 8192, \"imported\": 4096, \"mappings\": []}";
         } else if (path.matches("/v1/volumes/[^/]+")) {
             answer = "{\"mappings\": []}";
+        } else if (path.equals("/v1/paths")) {
+            answer = "{\"paths\": [], \"silent\": []}";
         } else if (path.endsWith("/extents")) {
             answer = "{\"extents\": [{\"offset\": 4096, \"length\": 4096, \"kind\": \"zero\"}]}";
         }

@@ -1,5 +1,6 @@
 package io.ashlar.iscsi;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Nonces;
 import io.ashlar.common.WallClock;
 import io.ashlar.iscsi.login.LoginLimits;
@@ -7,10 +8,12 @@ import io.ashlar.iscsi.session.SessionLimits;
 import io.ashlar.iscsi.session.SessionRegistry;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.iscsi.transport.IscsiServer;
+import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
+import java.util.List;
 
 /**
  * A node's iSCSI target, serving the volumes of a {@link VolumeService}. Safe for use by any
@@ -32,9 +35,11 @@ public final class IscsiTarget implements AutoCloseable {
     private static final int IMMEDIATE_COMMANDS_MAX = 16;
 
     private final IscsiServer server;
+    private final TargetContext target;
 
-    private IscsiTarget(IscsiServer server) {
+    private IscsiTarget(IscsiServer server, TargetContext target) {
         this.server = server;
+        this.target = target;
     }
 
     /** The same as the only front end of the node. */
@@ -88,12 +93,20 @@ public final class IscsiTarget implements AutoCloseable {
                         limits.connectionsMax(),
                         limits.halfOpenMax(),
                         limits.halfOpenPerSourceMax());
-        return new IscsiTarget(server);
+        return new IscsiTarget(server, target);
     }
 
     /** The first portal; its port is the real one if 0 was configured. */
     public InetSocketAddress address() {
         return server.addresses().getFirst();
+    }
+
+    /** The normal sessions that hosts have now, in no order. */
+    public List<AssociationId> associations() {
+        NodeId node = target.volumes().localNode();
+        return target.sessions().identities().stream()
+                .map(login -> new AssociationId(login.initiatorName(), login.initiatorPort(), node))
+                .toList();
     }
 
     /** Stops listening and ends all sessions, which are told. The loops go on. */

@@ -6,6 +6,7 @@ import io.ashlar.nvme.controller.ControllerLimits;
 import io.ashlar.nvme.controller.Controllers;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.transport.NvmeServer;
+import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.transport.Places;
@@ -106,6 +107,11 @@ public final class NvmeTarget implements AutoCloseable {
     /** Controllers that hosts have now, those for discovery included. */
     public int controllerCount() {
         return controllers.size();
+    }
+
+    /** The I/O controllers that hosts have now, in no order. */
+    public List<AssociationId> associations() {
+        return controllers.associations();
     }
 
     /** Stops listening and ends all controllers. The loops go on. */

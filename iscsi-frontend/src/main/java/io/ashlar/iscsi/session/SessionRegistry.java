@@ -96,6 +96,11 @@ public final class SessionRegistry {
         discoveries--;
     }
 
+    /** Who has the normal sessions, in no order. */
+    public synchronized List<LoginIdentity> identities() {
+        return byPort.values().stream().map(Session::identity).toList();
+    }
+
     /** How many normal ones there are. */
     public synchronized int size() {
         return byPort.size();

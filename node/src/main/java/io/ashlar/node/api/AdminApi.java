@@ -202,6 +202,10 @@ public final class AdminApi {
                 (r, p) -> ApiResponse.ok(statistics.volume(of(p, "volume"), r)));
         get("/v1/local/statistics", (r, p) -> ApiResponse.ok(statistics.local()));
 
+        PathHandlers paths = new PathHandlers(control, local, peers);
+        get("/v1/paths", (r, p) -> ApiResponse.ok(paths.all()));
+        get(PathHandlers.LOCAL_PATH, (r, p) -> ApiResponse.ok(paths.local()));
+
         named("/v1/hosts", r -> hosts.list(), HostSchemas.Host::name);
         add(
                 "POST",
@@ -355,6 +359,7 @@ public final class AdminApi {
     }
 
     private void addAccess(TokenHandlers tokens, JoinHandlers joins) {
+        get("/v1/identity", (r, p) -> ApiResponse.ok(r.caller().identity()));
         named("/v1/tokens", r -> tokens.list(), AccessSchemas.Token::name);
         add("POST", "/v1/tokens", (r, p) -> tokens.create(r.body(AccessSchemas.CreateToken.class)));
         add(

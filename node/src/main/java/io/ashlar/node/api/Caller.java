@@ -1,5 +1,6 @@
 package io.ashlar.node.api;
 
+import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.state.Role;
 
 /**
@@ -33,6 +34,12 @@ record Caller(String address, String user, String token, Grant grant) {
     /** A caller of an open API. */
     Caller(String address, String user) {
         this(address, user, "", new ByRole(Role.ADMIN));
+    }
+
+    /** What the API tells a caller about itself. */
+    AccessSchemas.Identity identity() {
+        String role = grant instanceof ByRole(Role granted) ? granted.label() : Contract.JOIN_ROLE;
+        return new AccessSchemas.Identity(role, token.isEmpty() ? null : token);
     }
 
     /**

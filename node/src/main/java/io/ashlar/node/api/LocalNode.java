@@ -8,6 +8,8 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
+import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
@@ -38,6 +40,9 @@ public interface LocalNode {
 
     /** Name of the iSCSI target, the same on every node. */
     String targetName();
+
+    /** The iSCSI sessions or NVMe controllers that hosts have with this node. */
+    List<AssociationId> associations(HostProtocol protocol);
 
     List<LocalDevice> devices();
 

@@ -57,6 +57,8 @@ import io.ashlar.replication.transport.Shards;
 import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.Ucx;
 import io.ashlar.security.NodeCredentials;
+import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
@@ -317,7 +319,7 @@ public final class NodeAssembly implements AutoCloseable {
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));
         devices.working().forEach(metrics::add);
-        startTargets(target, volumes.service(), loops, descriptors);
+        Targets targets = startTargets(target, volumes.service(), loops, descriptors);
         UsageRecorder usage =
                 opened(
                         "usage",
@@ -336,6 +338,7 @@ public final class NodeAssembly implements AutoCloseable {
                         stalls,
                         transport,
                         target,
+                        targets,
                         devices,
                         registration,
                         keys,
@@ -501,39 +504,46 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     /** One volume is served by both; what hosts have under way counts for the node as a whole. */
-    private void startTargets(
+    private Targets startTargets(
             String target, VolumeService volumes, Shards loops, DescriptorBudget descriptors) {
         var addresses = configuration.addresses();
         IscsiLimits limits = MemoryShares.iscsi(descriptors.iscsiConnections());
         MemoryBudget budget = new MemoryBudget(limits.nodeInFlightBytesMax());
         TransportLoops shared = TransportLoops.of(loops.loops(), loops.listenerType());
         try {
-            opened(
-                    "iSCSI target",
-                    IscsiTarget.start(
-                            new IscsiTargetConfig(sockets(addresses.iscsi()), target, limits),
-                            volumes,
-                            budget,
-                            shared));
-            if (addresses.nvme().isPresent()) {
-                var nvme = addresses.nvme().get();
-                opened(
-                        "NVMe target",
-                        NvmeTarget.start(
-                                new NvmeTargetConfig(
-                                        sockets(nvme.queues()),
-                                        sockets(nvme.discovery()),
-                                        "nqn.2026-11.io.ashlar:" + configuration.cluster(),
-                                        limits.inFlightBytesMax(),
-                                        descriptors.nvmeConnections()),
-                                volumes,
-                                budget,
-                                shared));
-            }
+            IscsiTarget iscsi =
+                    opened(
+                            "iSCSI target",
+                            IscsiTarget.start(
+                                    new IscsiTargetConfig(
+                                            sockets(addresses.iscsi()), target, limits),
+                                    volumes,
+                                    budget,
+                                    shared));
+            return new Targets(
+                    iscsi,
+                    addresses
+                            .nvme()
+                            .map(nvme ->
+                                    opened(
+                                            "NVMe target",
+                                            NvmeTarget.start(
+                                                    new NvmeTargetConfig(
+                                                            sockets(nvme.queues()),
+                                                            sockets(nvme.discovery()),
+                                                            "nqn.2026-11.io.ashlar:"
+                                                                    + configuration.cluster(),
+                                                            limits.inFlightBytesMax(),
+                                                            descriptors.nvmeConnections()),
+                                                    volumes,
+                                                    budget,
+                                                    shared))));
         } catch (IllegalStateException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         }
     }
+
+    private record Targets(IscsiTarget iscsi, Optional<NvmeTarget> nvme) {}
 
     /** Limits of in-flight data that fit the heap; a node of any size stays within its memory. */
     private static final class MemoryShares {
@@ -583,6 +593,7 @@ public final class NodeAssembly implements AutoCloseable {
             StallWatchdog stalls,
             TcpTransport transport,
             String targetName,
+            Targets targets,
             DeviceSet deviceSet,
             Registration registration,
             KeyRing keyRing,
@@ -592,6 +603,14 @@ public final class NodeAssembly implements AutoCloseable {
             ImportWriter importWriter,
             List<String> warnings)
             implements LocalNode {
+        @Override
+        public List<AssociationId> associations(HostProtocol protocol) {
+            return switch (protocol) {
+                case ISCSI -> targets.iscsi().associations();
+                case NVME -> targets.nvme().map(NvmeTarget::associations).orElse(List.of());
+            };
+        }
+
         @Override
         public List<LocalDevice> devices() {
             return deviceSet.all();

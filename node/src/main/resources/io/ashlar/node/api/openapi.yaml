@@ -1284,6 +1284,29 @@ paths:
       responses:
         '200': {description: The key, content: {application/json: {schema: {$ref: '#/components/schemas/StreamKey'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/paths:
+    get:
+      operationId: listPaths
+      tags: [hosts]
+      summary: The iSCSI sessions and NVMe controllers that hosts have now, on all nodes.
+      description: >-
+        Also lists hosts that were never created, and works without a Raft leader. Discovery
+        sessions are not listed.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [host paths]
+      responses:
+        '200': {description: The paths, content: {application/json: {schema: {$ref: '#/components/schemas/HostPaths'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/paths:
+    get:
+      operationId: listLocalPaths
+      tags: [hosts]
+      summary: The paths that hosts have to this node. For use by other nodes.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: This node's paths, content: {application/json: {schema: {$ref: '#/components/schemas/HostPaths'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/mappings:
     get:
       operationId: listMappings
@@ -1415,6 +1438,16 @@ paths:
         '204': {description: The group's hosts no longer see the volume through the group}
         default: {$ref: '#/components/responses/Failure'}
 
+  /v1/identity:
+    get:
+      operationId: showIdentity
+      tags: [access]
+      summary: The name and role of the caller's token.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The caller, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/tokens:
     get:
       operationId: listTokens
@@ -1781,6 +1814,12 @@ components:
         role: {type: string, enum: [admin, operator, viewer]}
         created: {type: string, format: date-time}
         expires: {type: [string, 'null'], format: date-time}
+    Identity:
+      type: object
+      required: [role]
+      properties:
+        role: {type: string, enum: [admin, operator, viewer], description: Every caller of an open API is an admin}
+        token: {type: [string, 'null'], description: The token's name; absent if the API is open}
     CreateToken:
       type: object
       additionalProperties: false
@@ -2389,6 +2428,21 @@ components:
         volume: {type: string}
         lun: {type: integer}
         group: {type: [string, 'null'], description: The host group that the mapping comes from}
+    HostPath:
+      type: object
+      description: An iSCSI session or an NVMe controller.
+      required: [host, node, protocol, initiatorPort]
+      properties:
+        host: {type: string, description: "The host's name, also if it connected with one of its other NQNs"}
+        node: {type: integer}
+        protocol: {type: string, enum: [iscsi, nvme]}
+        initiatorPort: {type: string, description: 'For iSCSI `NAME,i,0xISID`; for NVMe `nvme:HOSTID/CNTLID`'}
+    HostPaths:
+      type: object
+      required: [paths, silent]
+      properties:
+        paths: {type: array, items: {$ref: '#/components/schemas/HostPath'}, description: Sorted by host and node}
+        silent: {type: array, items: {type: integer}, description: 'Nodes that do not respond, whose paths are missing'}
     MapVolume:
       type: object
       additionalProperties: false

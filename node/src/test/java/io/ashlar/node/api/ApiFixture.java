@@ -29,7 +29,9 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.replication.transport.Ucx;
+import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.IoSample;
@@ -75,6 +77,9 @@ class ApiFixture {
         return new AdminApi(
                 metadata, new FakeLocal(), new FakePeers(), RandomSource.seeded(1), security);
     }
+
+    /** The sessions and controllers of node 1. */
+    final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
 
     /** What was written by imports. */
     final List<IoRequest> imported = new ArrayList<>();
@@ -187,6 +192,11 @@ class ApiFixture {
         @Override
         public String targetName() {
             return "iqn.2026-11.io.ashlar:test";
+        }
+
+        @Override
+        public List<AssociationId> associations(HostProtocol protocol) {
+            return associations.getOrDefault(protocol, List.of());
         }
 
         @Override

@@ -245,6 +245,16 @@ class SecureApiTest {
     }
 
     @Test
+    void aCallerLearnsItsOwnRole() throws Exception {
+        for (String role : ROLES) {
+            JsonNode identity =
+                    json(send(token("my-" + role, role, null), "GET", "/v1/identity", null));
+            assertThat(identity.path("role").asString()).isEqualTo(role);
+            assertThat(identity.path("token").asString()).isEqualTo("my-" + role);
+        }
+    }
+
+    @Test
     void revokedAndExpiredTokensAreRefused() throws Exception {
         String token = token("ci", "operator", null);
         json(send(token, "GET", "/v1/volumes", null));

@@ -7,6 +7,7 @@ import io.ashlar.nvme.command.DiscoveryLog;
 import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
+import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.Portal;
 import java.util.ArrayList;
@@ -39,6 +40,10 @@ final class Controller {
     private final Features features = new Features(this);
     private final SortedMap<Integer, Queue> queues = new TreeMap<>();
     private @Nullable Association association;
+
+    /** Of {@link #association}, for other threads. */
+    private volatile @Nullable AssociationId associationId;
+
     private int id;
     private long keepAliveMillis;
     private int queuesMax;
@@ -69,6 +74,7 @@ final class Controller {
     void begin(int controllerId, @Nullable Association established) {
         id = controllerId;
         association = established;
+        associationId = established == null ? null : established.id();
         // Changes are reported from now on; those since the Connect arrived were not.
         namespaces.reload();
     }
@@ -107,6 +113,11 @@ final class Controller {
 
     Association association() {
         return java.util.Objects.requireNonNull(association, "a controller for I/O");
+    }
+
+    /** Null for discovery, and until its host has authenticated. Any thread. */
+    @Nullable AssociationId associationId() {
+        return associationId;
     }
 
     Registers registers() {

@@ -1,10 +1,12 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Shard;
+import io.ashlar.volume.AssociationId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,14 @@ public final class Controllers {
 
     synchronized void leave(Controller controller) {
         byId.remove(controller.id(), controller);
+    }
+
+    /** Of the I/O controllers whose hosts have authenticated, in no order. */
+    public synchronized List<AssociationId> associations() {
+        return byId.values().stream()
+                .map(Controller::associationId)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** How many there are. */

@@ -175,6 +175,7 @@ final class EveryVerbIT {
         verbs.run("host nqn", HOST, "nqn.2014-08.org.example:host");
         verbs.run("volume map", "data", HOST, "--lun", "5");
         verbs.run("host list");
+        assertThat(verbs.run("host paths").path("silent")).isEmpty();
         assertThat(verbs.run("host show", HOST).path("mappings")).hasSize(1);
         verbs.run("volume unmap", "data", HOST);
         verbs.run("host-group create", "esx");
