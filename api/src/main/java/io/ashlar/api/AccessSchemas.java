@@ -40,7 +40,8 @@ public final class AccessSchemas {
             boolean founded,
             List<RaftMember> configuredVoters,
             List<RaftMember> nodes,
-            int highestId) {}
+            int highestId,
+            @Nullable Integer formatVersion) {}
 
     /** A request for a node's credentials. */
     public record Join(

@@ -36,6 +36,7 @@ public final class ClusterSchemas {
      * @param warnings what an operator should look after, each in one line
      * @param jobs that run or are paused
      * @param lostLinks between nodes that live; absent if there are none
+     * @param formats that are active; absent from earlier releases
      */
     public record Status(
             UUID cluster,
@@ -53,7 +54,8 @@ public final class ClusterSchemas {
             Space space,
             List<String> warnings,
             @Nullable List<Job> jobs,
-            @Nullable List<NodeSchemas.LostLink> lostLinks) {}
+            @Nullable List<NodeSchemas.LostLink> lostLinks,
+            UpgradeSchemas.@Nullable Formats formats) {}
 
     /** Counts of placement groups, and why some are not healthy: reason to number of groups. */
     public record Groups(

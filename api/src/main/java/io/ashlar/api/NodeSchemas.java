@@ -22,6 +22,7 @@ public final class NodeSchemas {
      * @param leaving groups that it holds and is to give up
      * @param obstacle why it cannot become empty, if it drains and cannot
      * @param links its outgoing data streams; absent if it does not answer
+     * @param build with which it last registered; absent for earlier releases
      */
     public record Node(
             int id,
@@ -42,7 +43,8 @@ public final class NodeSchemas {
             int leaving,
             @Nullable String obstacle,
             List<Device> devices,
-            @Nullable List<DataLink> links) {}
+            @Nullable List<DataLink> links,
+            UpgradeSchemas.@Nullable Build build) {}
 
     /**
      * What carries a node's data stream to another node.

@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.PlainHttp;
 import io.ashlar.common.Reason;
@@ -55,6 +56,13 @@ public final class ApiClient {
     /** Tolerant of fields that a newer node adds. */
     private static final JsonMapper MAPPER =
             JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+    /** Leaves out unused fields, which a node of an older build would refuse as unknown. */
+    private static final JsonMapper REQUESTS =
+            JsonMapper.builder()
+                    .changeDefaultPropertyInclusion(
+                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
+                    .build();
 
     private final List<URI> nodes;
     private final HttpClient client;
@@ -285,7 +293,8 @@ public final class ApiClient {
         } else {
             request.header("Content-Type", "application/json");
             request.method(
-                    method, HttpRequest.BodyPublishers.ofByteArray(MAPPER.writeValueAsBytes(body)));
+                    method,
+                    HttpRequest.BodyPublishers.ofByteArray(REQUESTS.writeValueAsBytes(body)));
         }
         return send(request);
     }

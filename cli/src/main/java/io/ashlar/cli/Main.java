@@ -2,6 +2,7 @@ package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.cli.dev.DevCommand;
+import io.ashlar.common.SoftwareVersion;
 import io.ashlar.security.CredentialException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -28,7 +29,7 @@ import tools.jackson.databind.JsonNode;
         name = "ashlar",
         description = "Administers a cluster of Ashlar, a replicated block store.",
         mixinStandardHelpOptions = true,
-        version = "ashlar 0.1.0",
+        versionProvider = Main.Version.class,
         footerHeading = "%nExit codes:%n",
         footer = {
             "  0  success",
@@ -56,6 +57,7 @@ public final class Main implements Runnable {
                             Map.entry("scrub", ScrubCommand.class),
                             Map.entry("job", JobCommand.class),
                             Map.entry("cluster", ClusterCommand.class),
+                            Map.entry("upgrade", UpgradeCommand.class),
                             Map.entry("api", ApiCommand.class),
                             Map.entry("top", TopCommand.class),
                             Map.entry("dev", DevCommand.class)));
@@ -63,6 +65,14 @@ public final class Main implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
+
+    /** What {@code --version} prints. */
+    static final class Version implements CommandLine.IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"ashlar " + SoftwareVersion.CURRENT};
+        }
+    }
 
     public static void main(String[] arguments) {
         Locale.setDefault(Locale.ROOT); // what is written is read by programs, too

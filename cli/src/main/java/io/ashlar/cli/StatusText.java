@@ -59,6 +59,7 @@ public final class StatusText {
                 .append(ByteSize.format(status.space().capacityBytes()))
                 .append(", all copies counted\n");
         text.append(fileSystems(status.nodes()));
+        text.append(UpgradeText.summary(status));
         status.warnings()
                 .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
         if (status.jobs() != null) {

@@ -3,6 +3,7 @@ package io.ashlar.metadata;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.command.UpgradeRules;
 import io.ashlar.metadata.engine.ConsensusEngine;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineStatus;
@@ -255,7 +256,12 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public void submit(Command command, Executor executor, Consumer<Outcome> done) {
-            submissions.submit(command, executor, done);
+            // It must not even enter the log: a node that cannot decode an entry halts.
+            ControlState view = state();
+            UpgradeRules.refusal(view, view.index(), command)
+                    .ifPresentOrElse(
+                            rejected -> executor.execute(() -> done.accept(rejected)),
+                            () -> submissions.submit(command, executor, done));
         }
 
         @Override

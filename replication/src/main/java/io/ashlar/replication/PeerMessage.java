@@ -1,11 +1,21 @@
 package io.ashlar.replication;
 
+import io.ashlar.common.FormatVersion;
 import io.netty.buffer.ByteBuf;
 
 /** A message between two nodes. Immutable: the simulation hands over the object itself. */
 public interface PeerMessage {
     /** Its number on the wire; each {@link MessageFamily} owns a range. */
     int type();
+
+    /**
+     * The wire version that introduced this type. A type's layout never changes. Send a newer
+     * message only if the active {@link FormatVersion} has its wire version; the transport does not
+     * send it to a peer that cannot decode it.
+     */
+    default int wireVersion() {
+        return FormatVersion.OLDEST.wire();
+    }
 
     /** Appends the body, at most {@link PeerTransport#BODY_BYTES_MAX} bytes. */
     void encode(ByteBuf out);

@@ -36,8 +36,8 @@ public interface PeerTransport {
      * node itself is handed to its family, perhaps before this returns; those of one thread in
      * order.
      *
-     * @return false if no stream stands, or it is so far behind that it was broken; then nothing
-     *     was sent
+     * @return false if no stream stands, it is so far behind that it was broken, or the peer lacks
+     *     the message's {@link PeerMessage#wireVersion}; then nothing was sent
      */
     boolean send(Lane lane, NodeId to, PeerMessage message);
 

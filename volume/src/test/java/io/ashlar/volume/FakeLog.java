@@ -20,6 +20,7 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosSettings;
+import io.ashlar.metadata.state.Versions;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -60,6 +61,7 @@ final class FakeLog {
                         ClusterSettings.VERSION_1,
                         JobBoard.EMPTY,
                         Administration.EMPTY,
+                        Versions.INITIAL,
                         ImportBook.EMPTY,
                         Access.EMPTY));
     }
@@ -142,6 +144,7 @@ final class FakeLog {
                         state.settings(),
                         state.jobs(),
                         state.administration(),
+                        state.versions(),
                         state.imports(),
                         state.access()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());

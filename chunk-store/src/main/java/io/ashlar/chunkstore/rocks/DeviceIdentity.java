@@ -3,6 +3,7 @@ package io.ashlar.chunkstore.rocks;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int version) {
     static final String FILE = "ashlar-device";
-    static final int FORMAT_VERSION = 4;
+
+    /** What every supported build reads. A later one may be written only once it is active. */
+    static final int FORMAT_VERSION = FormatVersion.OLDEST.device();
+
     private static final int BLOCKS_FILE_VERSION = 3;
     private static final int FILE_BYTES_MAX = 1024;
 

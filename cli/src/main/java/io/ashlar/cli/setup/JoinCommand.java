@@ -3,8 +3,10 @@ package io.ashlar.cli.setup;
 import io.ashlar.api.AccessSchemas.JoinOutline;
 import io.ashlar.api.AccessSchemas.RaftMember;
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.UpgradeSchemas;
 import io.ashlar.cli.ApiClient;
 import io.ashlar.cli.CliException;
+import io.ashlar.common.Build;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.security.CertificateAuthority;
@@ -76,7 +78,7 @@ public final class JoinCommand implements Runnable {
 
     /** The token is used up only after this machine has passed the checks. */
     private void joinSecure(NodeSetup setup, IdChoice choice, Enrollment enrollment) {
-        NodeSetup.Membership membership = choice.membership(enrollment.outline());
+        NodeSetup.Membership membership = choice.membership(supported(enrollment.outline()));
         // An id that was chosen on purpose may have the key of an attempt that failed.
         boolean mayReplace = wantedId != null || membership.voters().containsKey(membership.node());
         setup.run(
@@ -107,7 +109,7 @@ public final class JoinCommand implements Runnable {
         Optional<byte[]> keys =
                 other.keyFileName().map(name -> readKeys(file.resolveSibling(name)));
         setup.run(
-                choice.membership(outline(other, choice)),
+                choice.membership(supported(outline(other, choice))),
                 false,
                 keyFile -> {
                     if (keys.isPresent()) {
@@ -115,6 +117,14 @@ public final class JoinCommand implements Runnable {
                     }
                     return Optional.empty();
                 });
+    }
+
+    private static JoinOutline supported(JoinOutline outline) {
+        Integer active = outline.formatVersion();
+        if (active != null && !Build.CURRENT.supports(active)) {
+            throw CliException.failed(Build.CURRENT.refusal(active));
+        }
+        return outline;
     }
 
     private static byte[] readKeys(Path file) {
@@ -153,7 +163,11 @@ public final class JoinCommand implements Runnable {
                 status.filter(cluster -> !cluster.pools().isEmpty()).isPresent(),
                 voters,
                 nodes,
-                nodes.stream().mapToInt(RaftMember::node).max().orElse(0));
+                nodes.stream().mapToInt(RaftMember::node).max().orElse(0),
+                status.filter(cluster -> !cluster.pools().isEmpty())
+                        .map(ClusterSchemas.Status::formats)
+                        .map(UpgradeSchemas.Formats::version)
+                        .orElse(null));
     }
 
     /** Empty if no node answers, and that is acceptable. */

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -42,6 +44,14 @@ import java.util.UUID;
  * hold, it changes nothing and is rejected.
  */
 public sealed interface Command {
+    /**
+     * The {@link FormatVersion} that a node needs to decode and apply this command. It is refused
+     * until that version is active.
+     */
+    default int formatVersion() {
+        return FormatVersion.BASELINE;
+    }
+
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}
 
@@ -56,6 +66,37 @@ public sealed interface Command {
      * since: its directories are of a member that is no more.
      */
     record ReturnNode(NodeRecord node) implements Command {}
+
+    /**
+     * Registers a process together with its build, so that no upgrade is finalized in between.
+     * Refused if the build does not support the active format version.
+     *
+     * @param registration a {@link RegisterNode} or {@link ReturnNode}
+     */
+    record Announce(Command registration, Build build) implements Command {
+        public Announce {
+            Check.argument(
+                    registration instanceof RegisterNode || registration instanceof ReturnNode,
+                    "an announcement without a registration");
+        }
+
+        NodeId node() {
+            return registration instanceof RegisterNode(var node)
+                    ? node.id()
+                    : ((ReturnNode) registration).node().id();
+        }
+
+        @Override
+        public int formatVersion() {
+            return registration.formatVersion();
+        }
+    }
+
+    /**
+     * Makes a format version the active one, if every node last registered with a build that
+     * supports it. Changes nothing if that version or a newer one is active.
+     */
+    record FinalizeUpgrade(int format) implements Command {}
 
     /**
      * Cordons or drains a node, or takes that back. A drain is a job, which begins with this unless
@@ -242,7 +283,12 @@ public sealed interface Command {
      *
      * @param volume one of the two above
      */
-    record CreateReplicatedVolume(Command volume) implements Command {}
+    record CreateReplicatedVolume(Command volume) implements Command {
+        @Override
+        public int formatVersion() {
+            return volume.formatVersion();
+        }
+    }
 
     /**
      * Creates a volume and maps it to every host under the lowest free LUN, atomically. The
@@ -250,7 +296,12 @@ public sealed interface Command {
      *
      * @param volume one of the three above, or {@link CloneVolume}, with LUN -1
      */
-    record CreateForEveryHost(Command volume) implements Command {}
+    record CreateForEveryHost(Command volume) implements Command {
+        @Override
+        public int formatVersion() {
+            return volume.formatVersion();
+        }
+    }
 
     /**
      * From now on a volume acknowledges only what is on stable storage. What it has acknowledged is
@@ -615,6 +666,11 @@ public sealed interface Command {
             Check.argument(
                     !(change instanceof Administer) && !(change instanceof ConcludeRequest),
                     "a request within a request");
+        }
+
+        @Override
+        public int formatVersion() {
+            return change.formatVersion();
         }
     }
 

@@ -29,10 +29,16 @@ public final class ControlStateMachine {
     public static Result apply(ControlState state, long index, Command command) {
         Check.invariant(
                 index >= state.index(), "command at %s after state at %s", index, state.index());
+        Optional<Outcome.Rejected> tooNew = UpgradeRules.refusal(state, index, command);
+        if (tooNew.isPresent()) {
+            return new Result(state.at(index), tooNew.get());
+        }
         Step step = new Step(state, index);
         return switch (command) {
             case Command.InitializeCluster c -> NodeRules.initialize(step, c);
             case Command.RegisterNode c -> NodeRules.register(step, c);
+            case Command.Announce c -> UpgradeRules.announce(step, c);
+            case Command.FinalizeUpgrade c -> UpgradeRules.finalizeUpgrade(step, c);
             case Command.SetAdminState c -> NodeRules.setAdminState(step, c);
             case Command.ReplaceNode c -> NodeRules.replace(step, c);
             case Command.SetNode c -> NodeRules.set(step, c);

@@ -33,7 +33,9 @@ public sealed interface Outcome {
         /** The command can never apply. */
         INVALID(4),
         /** Something still uses it. */
-        IN_USE(5);
+        IN_USE(5),
+        /** The cluster or a node lacks a format version that it needs. */
+        VERSION(6);
 
         private final int code;
 

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.replica;
 
+import io.ashlar.common.Build;
+import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
@@ -32,8 +34,8 @@ public final class ControlReplica {
     /**
      * Applies one entry of the log.
      *
-     * @throws io.ashlar.common.WireFormatException if this build cannot read it; nothing was
-     *     applied then, and the node must not go on
+     * @throws WireFormatException if this build cannot read it, or does not support the format
+     *     version that it activates; the node must not go on
      */
     public List<Done> apply(long index, ByteBuf entry) {
         List<Envelope> envelopes = EntryCodec.read(entry);
@@ -49,6 +51,7 @@ public final class ControlReplica {
             }
             done.add(new Done(envelope.client(), envelope.sequence(), outcome));
         }
+        checkSupported(state);
         return done;
     }
 
@@ -71,11 +74,19 @@ public final class ControlReplica {
     /**
      * Replaces all of it.
      *
-     * @throws io.ashlar.common.WireFormatException if it is no snapshot; nothing has changed then
+     * @throws WireFormatException if it is no snapshot; nothing has changed then
      */
     public void load(byte[] snapshot) {
         Snapshot loaded = SnapshotCodec.read(Unpooled.wrappedBuffer(snapshot));
+        checkSupported(loaded.state());
         state = loaded.state();
         sessions = new Sessions(loaded.sessions());
+    }
+
+    private static void checkSupported(ControlState next) {
+        int active = next.versions().active();
+        if (active > Build.CURRENT.newestFormat()) {
+            throw new WireFormatException(Build.CURRENT.refusal(active));
+        }
     }
 }

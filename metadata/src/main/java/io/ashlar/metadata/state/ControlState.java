@@ -37,6 +37,7 @@ import java.util.UUID;
  * @param settings what an operator may change at run time
  * @param jobs work that takes long
  * @param administration what was changed by the administration interface
+ * @param versions the active format version, and the builds of the nodes
  * @param imports volumes that are being made from streams, and what snapshots came that way
  * @param access API tokens and the keys of nodes
  */
@@ -58,6 +59,7 @@ public record ControlState(
         ClusterSettings settings,
         JobBoard jobs,
         Administration administration,
+        Versions versions,
         ImportBook imports,
         Access access) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
@@ -80,6 +82,7 @@ public record ControlState(
                     ClusterSettings.VERSION_1,
                     JobBoard.EMPTY,
                     Administration.EMPTY,
+                    Versions.INITIAL,
                     ImportBook.EMPTY,
                     Access.EMPTY);
 
@@ -190,6 +193,7 @@ public record ControlState(
         Draft next = new Draft(this);
         next.nodes = Collections.unmodifiableSortedMap(left);
         next.access = access.withoutNode(node);
+        next.versions = versions.withoutNode(node);
         return next.done();
     }
 
@@ -346,6 +350,12 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withVersions(Versions others) {
+        Draft next = new Draft(this);
+        next.versions = others;
+        return next.done();
+    }
+
     public ControlState withImports(ImportBook others) {
         Draft next = new Draft(this);
         next.imports = others;
@@ -389,6 +399,7 @@ public record ControlState(
         ClusterSettings settings;
         JobBoard jobs;
         Administration administration;
+        Versions versions;
         ImportBook imports;
         Access access;
 
@@ -410,6 +421,7 @@ public record ControlState(
             settings = from.settings;
             jobs = from.jobs;
             administration = from.administration;
+            versions = from.versions;
             imports = from.imports;
             access = from.access;
         }
@@ -433,6 +445,7 @@ public record ControlState(
                     settings,
                     jobs,
                     administration,
+                    versions,
                     imports,
                     access);
         }

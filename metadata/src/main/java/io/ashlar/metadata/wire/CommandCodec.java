@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -150,6 +151,11 @@ final class CommandCodec {
     private static final int CLAIM_CONTROLLER_RANGE = 113;
     private static final int MUTE_HEALTH = 114;
 
+    /** These two never change: a build must read them to learn that it is too old. */
+    private static final int ANNOUNCE = 115;
+
+    private static final int FINALIZE_UPGRADE = 116;
+
     private static final int PAUSE = 1;
     private static final int RESUME = 2;
     private static final int CANCEL = 3;
@@ -183,6 +189,12 @@ final class CommandCodec {
                             RETURN_NODE,
                             RETURN_NODE_WITH_NVME,
                             RETURN_NODE_WITH_PORTALS);
+            case Command.Announce(var registration, var build) -> {
+                VersionsCodec.writeBuild(out.writeByte(ANNOUNCE), build);
+                write(out, registration);
+            }
+            case Command.FinalizeUpgrade(int format) ->
+                    out.writeByte(FINALIZE_UPGRADE).writeInt(format);
             case Command.SetAdminState(var node, var state, var stamp) -> {
                 Fields.writeNode(out.writeByte(SET_ADMIN_STATE), node);
                 Fields.writeAdminState(out, state);
@@ -549,6 +561,8 @@ final class CommandCodec {
         return switch (kind) {
             case INITIALIZE_CLUSTER -> new Command.InitializeCluster(Wire.readUuid(in));
             case REGISTER_NODE -> new Command.RegisterNode(Fields.readNodeRecord(in));
+            case ANNOUNCE -> readAnnounce(in);
+            case FINALIZE_UPGRADE -> new Command.FinalizeUpgrade(Wire.readInt(in));
             case SET_ADMIN_STATE ->
                     new Command.SetAdminState(
                             Fields.readNode(in), Fields.readAdminState(in), JobCodec.readStamp(in));
@@ -828,6 +842,22 @@ final class CommandCodec {
         return new Command.ChangeSettings(
                 expected.withExplicitAlua(Wire.readBoolean(in)),
                 wanted.withExplicitAlua(Wire.readBoolean(in)));
+    }
+
+    /** The kind is checked before it is read: nested commands could exhaust the stack. */
+    private static Command readAnnounce(ByteBuf in) {
+        Build build = VersionsCodec.readBuild(in);
+        Wire.need(in, 1);
+        return switch (in.getUnsignedByte(in.readerIndex())) {
+            case REGISTER_NODE,
+                    REGISTER_NODE_WITH_NVME,
+                    REGISTER_NODE_WITH_PORTALS,
+                    RETURN_NODE,
+                    RETURN_NODE_WITH_NVME,
+                    RETURN_NODE_WITH_PORTALS ->
+                    new Command.Announce(read(in), build);
+            default -> throw new WireFormatException("an announcement without a registration");
+        };
     }
 
     /** No request is within another one: a few bytes of them could exhaust the stack. */

@@ -25,6 +25,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosSettings;
 import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.Versions;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -65,6 +66,9 @@ final class ControlStateCodec {
     /** The first version with mutes of health conditions. */
     private static final int VERSION_WITH_MUTES = 23;
 
+    /** The first version with the active format version and the builds of the nodes. */
+    private static final int VERSION_WITH_BUILDS = 24;
+
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
     private static final int CREATED = 0;
@@ -73,6 +77,7 @@ final class ControlStateCodec {
 
     private ControlStateCodec() {}
 
+    /** What is newer than the baseline is written only if {@code state.versions()} allows it. */
     static void write(ByteBuf out, ControlState state) {
         out.writeLong(state.index());
         Wire.writeUuid(out, state.clusterId());
@@ -115,6 +120,7 @@ final class ControlStateCodec {
         SealedCodec.writeNvmeHosts(out, state.hosts().values());
         NvmeCodec.writeRanges(out, state.nodes().values());
         HealthMuteCodec.writeAll(out, state.administration().mutes());
+        VersionsCodec.write(out, state.versions());
         AccessCodec.write(out, state.access());
     }
 
@@ -222,6 +228,7 @@ final class ControlStateCodec {
                 settings,
                 jobs,
                 administration,
+                version >= VERSION_WITH_BUILDS ? VersionsCodec.read(in) : Versions.INITIAL,
                 imports,
                 version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY);
     }

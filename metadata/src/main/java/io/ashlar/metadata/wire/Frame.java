@@ -24,7 +24,7 @@ import java.util.function.Function;
  * @param magic names the format
  * @param name for messages
  * @param oldest version that was released, and that this build reads
- * @param version that this build writes, and the newest that it reads
+ * @param version the newest that this build reads and writes
  * @param bodyBytesMax largest body
  */
 public record Frame(int magic, String name, int oldest, int version, int bodyBytesMax) {
@@ -49,8 +49,13 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
      *     then as it was
      */
     void write(ByteBuf out, Consumer<ByteBuf> body) {
+        write(out, version, body);
+    }
+
+    /** The same for a body that may be of an older version. */
+    void write(ByteBuf out, int bodyVersion, Consumer<ByteBuf> body) {
         int start = out.writerIndex();
-        out.writeInt(magic).writeShort(version).writeShort(0).writeLong(0);
+        out.writeInt(magic).writeShort(bodyVersion).writeShort(0).writeLong(0);
         body.accept(out);
         int length = out.writerIndex() - start - HEADER_BYTES;
         if (length > bodyBytesMax) {

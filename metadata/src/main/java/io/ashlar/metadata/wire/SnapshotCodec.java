@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Outcome;
@@ -36,9 +37,9 @@ public final class SnapshotCodec {
     /**
      * Since 19 nodes have an address for NVMe, and hosts names; since 20 there are tokens and node
      * keys; since 21 a node can have several portals; since 22 hosts have NVMe keys, and nodes
-     * claim ranges of controller ids.
+     * claim ranges of controller ids; since 23 there are health mutes; since 24 format versions.
      */
-    private static final int VERSION = 23;
+    private static final int VERSION = FormatVersion.NEWEST.state();
 
     private static final Frame FRAME =
             new Frame(
@@ -55,9 +56,11 @@ public final class SnapshotCodec {
     /** The contents of a snapshot. */
     public record Snapshot(ControlState state, SessionImage sessions) {}
 
+    /** Writes the cluster's active version, which every node can read. */
     public static void write(ByteBuf out, Snapshot snapshot) {
         FRAME.write(
                 out,
+                snapshot.state().versions().formats().state(),
                 body -> {
                     ControlStateCodec.write(body, snapshot.state());
                     writeSessions(body, snapshot.sessions());

@@ -70,7 +70,8 @@ class GoldenFilesTest {
                     new Written("entry-v1-assigned-luns", 81),
                     new Written("entry-v1-access", 86),
                     new Written("entry-v1-nvme-keys", 88),
-                    new Written("entry-v1-mutes", 89));
+                    new Written("entry-v1-mutes", 89),
+                    new Written("entry-v1-upgrades", 91));
 
     @Test
     void commandsAreWrittenAsTheyWere() throws IOException {

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -67,7 +68,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 89;
+    public static final int KINDS = 91;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -313,6 +314,11 @@ public final class Samples {
             case 88 ->
                     new Command.MuteHealth(
                             new HealthMute("NODE_DOWN", name(), random.nextInt(4)), 1);
+            case 89 ->
+                    new Command.Announce(
+                            command(1 + 77 * random.nextInt(2)),
+                            new Build("0.1.0+" + random.nextInt(3), 1, 1));
+            case 90 -> new Command.FinalizeUpgrade(random.nextInt(3));
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0

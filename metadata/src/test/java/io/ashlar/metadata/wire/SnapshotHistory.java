@@ -2,6 +2,7 @@ package io.ashlar.metadata.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -82,7 +83,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withAccess,
                     SnapshotHistory::withPortals,
                     SnapshotHistory::withNvmeKeys,
-                    SnapshotHistory::withMutes);
+                    SnapshotHistory::withMutes,
+                    SnapshotHistory::withBuilds);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -438,5 +440,10 @@ final class SnapshotHistory {
                         "one-way", SealedNvmeKeys.NONE, new SealedNvmeKeys(key, key, key)),
                 new Command.RegisterNode(node),
                 new Command.ClaimControllerRange(node.id()));
+    }
+
+    private static Snapshot withBuilds(Snapshot snapshot) {
+        Command registration = new Command.RegisterNode(Fixture.node(65, 1, "rack", 0));
+        return after(snapshot, new Command.Announce(registration, new Build("0.2.0+1", 1, 2)));
     }
 }

@@ -299,6 +299,10 @@ public final class AdminApi {
                     return ApiResponse.empty();
                 });
 
+        UpgradeHandlers upgrade = new UpgradeHandlers(control, cluster);
+        get("/v1/upgrade", (r, p) -> ApiResponse.ok(upgrade.show()));
+        add("POST", "/v1/upgrade/finalize", (r, p) -> ApiResponse.ok(upgrade.finalizeUpgrade()));
+
         get("/v1/keys", (r, p) -> ApiResponse.ok(keys.list()));
         add("POST", "/v1/keys/rotate", (r, p) -> ApiResponse.ok(keys.rotate()));
         addData("POST", "/v1/stream-keys", (r, p) -> ApiResponse.created(keys.makeStreamKey()));

@@ -115,7 +115,8 @@ final class ClusterHandlers {
                                 local.warnings().stream())
                         .toList(),
                 state.jobs().open().map(job -> JobHandlers.view(state, job)).toList(),
-                LinkViews.view(LinkViews.lost(answers.values())));
+                LinkViews.view(LinkViews.lost(answers.values())),
+                UpgradeViews.formats(state));
     }
 
     List<NodeSchemas.Node> nodes() {

@@ -102,7 +102,8 @@ final class ClusterViews {
                 leaving,
                 obstacle(node),
                 devices,
-                up && answer != null ? answer.links() : null);
+                up && answer != null ? answer.links() : null,
+                UpgradeViews.build(state, node.id()));
     }
 
     private @Nullable String obstacle(NodeRecord node) {

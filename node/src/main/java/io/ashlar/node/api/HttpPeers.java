@@ -68,7 +68,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
         try {
             var response = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
             if (response.statusCode() == 200) {
-                answers.put(node.id(), Json.MAPPER.readValue(response.body(), type));
+                answers.put(node.id(), Json.PEERS.readValue(response.body(), type));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -85,7 +85,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
                         .header("Content-Type", "application/json")
                         .POST(
                                 HttpRequest.BodyPublishers.ofByteArray(
-                                        Json.MAPPER.writeValueAsBytes(body)));
+                                        Json.PEERS.writeValueAsBytes(body)));
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(c -> request.headers(c.headers()));
         try {

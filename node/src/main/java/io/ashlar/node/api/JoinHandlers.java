@@ -94,7 +94,8 @@ final class JoinHandlers {
                         .flatMap(Set::stream)
                         .mapToInt(NodeId::value)
                         .max()
-                        .orElse(0));
+                        .orElse(0),
+                state.isFounded() ? state.versions().active() : null);
     }
 
     ApiResponse join(ApiRequest request) {

@@ -1,11 +1,12 @@
 package io.ashlar.node.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The one JSON mapper: strict with what comes in, bounded in depth and length. */
+/** The JSON mappers: strict with what clients send, and bounded in depth and length. */
 final class Json {
     static final JsonMapper MAPPER =
             JsonMapper.builder(
@@ -18,6 +19,18 @@ final class Json {
                                     .build())
                     .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build();
+
+    /**
+     * For requests to other nodes, which may run another build: a response may have more fields or
+     * fewer, and a request leaves out the fields that it does not use.
+     */
+    static final JsonMapper PEERS =
+            MAPPER.rebuild()
+                    .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .changeDefaultPropertyInclusion(
+                            inclusion -> inclusion.withValueInclusion(JsonInclude.Include.NON_NULL))
                     .build();
 
     private Json() {}

@@ -1,7 +1,9 @@
 package io.ashlar.node.identity;
 
 import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.node.OperatorException;
@@ -18,9 +20,10 @@ import java.util.UUID;
 
 /**
  * The node's own directory while a process uses it: locked, so that no second process can, and
- * known to belong to this node of this cluster. Three {@linkplain StateFile files} lie in it:
+ * known to belong to this node of this cluster. These {@linkplain StateFile files} lie in it:
  * {@code identity} (cluster and node, written once), {@code incarnation} (the newest one given
- * away) and {@code devices} (which device was last seen in which directory).
+ * away), {@code devices} (which device was last seen in which directory), {@code failed-devices},
+ * and {@code formats} (the active format version, once it is above the baseline).
  */
 public final class NodeDirectory implements AutoCloseable {
     /** An incarnation is milliseconds since 1970 and so many random bits: some 61 bits in all. */
@@ -36,6 +39,8 @@ public final class NodeDirectory implements AutoCloseable {
     private final StateFile incarnation;
     private final StateFile devices;
     private final StateFile failures;
+    private final StateFile formats;
+    private int format = FormatVersion.BASELINE;
 
     private NodeDirectory(Path directory, FileChannel lockChannel) {
         this.directory = directory;
@@ -44,18 +49,21 @@ public final class NodeDirectory implements AutoCloseable {
         this.incarnation = new StateFile(directory, "incarnation");
         this.devices = new StateFile(directory, "devices");
         this.failures = new StateFile(directory, "failed-devices");
+        this.formats = new StateFile(directory, "formats");
     }
 
     /**
      * Locks the directory and checks whose it is; an empty one becomes this node's.
      *
-     * @throws OperatorException if it is in use, of another cluster or node, or unreadable
+     * @throws OperatorException if it is in use, of another cluster or node, of a newer format
+     *     version, or unreadable
      */
     public static NodeDirectory open(Path directory, UUID cluster, NodeId node) {
         FileChannel channel = lock(directory);
         boolean opened = false;
         try {
             NodeDirectory result = new NodeDirectory(directory, channel);
+            result.checkFormat();
             result.claim(cluster, node);
             opened = true;
             return result;
@@ -91,6 +99,35 @@ public final class NodeDirectory implements AutoCloseable {
             return channel;
         } catch (IOException e) {
             throw diskProblem(directory, e);
+        }
+    }
+
+    private void checkFormat() throws IOException {
+        if (!formats.exists()) {
+            return;
+        }
+        try {
+            format = Integer.parseInt(formats.read("active"));
+        } catch (NumberFormatException e) {
+            throw formats.damaged("'active' is not a number");
+        }
+        if (format > Build.CURRENT.newestFormat()) {
+            throw OperatorException.start(Build.CURRENT.refusal(format));
+        }
+    }
+
+    /**
+     * Records the cluster's active format version, so that an older build stops before it opens the
+     * devices or the Raft log. Does no I/O unless the version has risen.
+     */
+    public synchronized void noteFormat(int active) {
+        if (active > format) {
+            try {
+                formats.write(Map.of("active", Integer.toString(active)));
+            } catch (IOException e) {
+                throw diskProblem(directory, e);
+            }
+            format = active;
         }
     }
 

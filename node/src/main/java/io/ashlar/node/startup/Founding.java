@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Founds the cluster: gives it its identity, the settings that this version holds for good and,
- * when every voter has registered, its first pool. Every node of a bootstrap runs this; only the
- * one that leads acts, and what is there already is left alone, so that doing it twice does
- * nothing. Owned by one shard.
+ * when every voter has registered, the newest format version that they share and its first pool.
+ * Every node of a bootstrap runs this; only the one that leads acts, and what is there already is
+ * left alone, so that doing it twice does nothing. Owned by one shard.
  */
 final class Founding {
     /** Chooses where the groups of a new pool go. */
@@ -118,6 +118,11 @@ final class Founding {
                         .map(NodeConfiguration.Voter::node)
                         .collect(Collectors.toSet());
         if (!state.nodes().keySet().containsAll(voters)) {
+            return;
+        }
+        int format = state.versions().newestOfAll(state.nodes().keySet());
+        if (!state.isFounded() && format > state.versions().active()) {
+            submit(new Command.FinalizeUpgrade(format));
             return;
         }
         NodeConfiguration.FirstPool pool = configuration.pool();

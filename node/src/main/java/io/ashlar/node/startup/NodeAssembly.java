@@ -258,6 +258,9 @@ public final class NodeAssembly implements AutoCloseable {
                 "compression",
                 metadata.watch(controlShard, state -> devices.compress(compressedPools(state)))
                         ::run);
+        opened(
+                "format version",
+                metadata.watch(controlShard, state -> noteFormat(directory, state))::run);
         PlacementLog placementLog =
                 new PlacementLog(controlShard, InstantSource.system(), LOG::info);
         opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
@@ -376,6 +379,17 @@ public final class NodeAssembly implements AutoCloseable {
         detector.addExecutor("liveness loop", liveness::execute);
         detector.addExecutor("control loop", control::execute);
         return detector;
+    }
+
+    /**
+     * A failure is harmless, and the next state tries again: the Raft log stops an older build too.
+     */
+    private static void noteFormat(NodeDirectory directory, ControlState state) {
+        try {
+            directory.noteFormat(state.versions().active());
+        } catch (OperatorException e) {
+            LOG.warn("the format version is not recorded yet: {}", e.getMessage());
+        }
     }
 
     private static Set<Integer> compressedPools(ControlState state) {

@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
@@ -80,7 +81,11 @@ final class Registration {
         }
         NodeRecord shown = state.nodes().get(record.id());
         boolean isShown = shown != null && shown.incarnation() == record.incarnation();
-        boolean hasOthers = shown != null && !shown.deviceBytes().equals(record.deviceBytes());
+        boolean hasOthers =
+                shown != null
+                        && !(shown.deviceBytes().equals(record.deviceBytes())
+                                && Build.CURRENT.equals(
+                                        state.versions().builds().get(record.id())));
         if (isShown && registered && hasOthers) {
             submit();
         } else if (isShown && !registered) {
@@ -170,7 +175,9 @@ final class Registration {
         submitted = true;
         boolean isKnown = metadata.state().nodes().containsKey(record.id());
         metadata.submit(
-                isKnown ? new Command.ReturnNode(record) : new Command.RegisterNode(record),
+                new Command.Announce(
+                        isKnown ? new Command.ReturnNode(record) : new Command.RegisterNode(record),
+                        Build.CURRENT),
                 shard,
                 this::onOutcome);
     }
@@ -180,7 +187,7 @@ final class Registration {
         switch (outcome) {
             case Outcome.Applied _ -> {}
             case Outcome.Rejected(_, var reason, String message) -> {
-                if (reason == Outcome.Reason.NOT_FOUND) {
+                if (reason == Outcome.Reason.NOT_FOUND || reason == Outcome.Reason.VERSION) {
                     end(OperatorException.start(message));
                     return;
                 }

@@ -1233,6 +1233,29 @@ paths:
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/upgrade:
+    get:
+      operationId: showUpgrade
+      tags: [cluster]
+      summary: The active format version, and each node's software and supported format versions.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [upgrade status]
+      responses:
+        '200': {description: The versions, content: {application/json: {schema: {$ref: '#/components/schemas/Upgrade'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/upgrade/finalize:
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: finalizeUpgrade
+      tags: [cluster]
+      summary: Activate the newest format version. Nodes cannot be downgraded afterwards.
+      description: >-
+        `format_version` names the nodes that do not support it.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [upgrade finalize]
+      responses:
+        '200': {description: The format version before and after, content: {application/json: {schema: {$ref: '#/components/schemas/Finalized'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/keys:
     get:
       operationId: listKeys
@@ -1679,6 +1702,52 @@ components:
         warnings: {type: array, items: {type: string}}
         jobs: {type: [array, 'null'], items: {$ref: '#/components/schemas/Job'}}
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
+        formats: {anyOf: [{$ref: '#/components/schemas/Formats'}, {type: 'null'}]}
+    Formats:
+      type: object
+      description: The active format version, and the versions of the formats that it stands for.
+      required: [version, wire, state, device]
+      properties:
+        version: {type: integer}
+        wire: {type: integer, description: Of the messages between nodes}
+        state: {type: integer, description: Of the control state}
+        device: {type: integer, description: Of the data disks}
+    Build:
+      type: object
+      description: The software with which a node last registered, and the format versions that it supports.
+      required: [software, oldestFormat, newestFormat]
+      properties:
+        software: {type: string}
+        oldestFormat: {type: integer}
+        newestFormat: {type: integer}
+    NodeBuild:
+      type: object
+      required: [node, up]
+      properties:
+        node: {type: integer}
+        up: {type: boolean}
+        build: {anyOf: [{$ref: '#/components/schemas/Build'}, {type: 'null'}]}
+    Phase:
+      type: string
+      description: >-
+        CURRENT: all nodes run one build, and its newest formats are active. MIXED: they run different
+        builds. READY_TO_FINALIZE: all support a newer format version than the active one.
+      enum: [CURRENT, MIXED, READY_TO_FINALIZE]
+    Upgrade:
+      type: object
+      required: [phase, formats, newestFormat, lacking, nodes]
+      properties:
+        phase: {$ref: '#/components/schemas/Phase'}
+        formats: {$ref: '#/components/schemas/Formats'}
+        newestFormat: {type: integer, description: The newest format version that any node supports}
+        lacking: {type: array, items: {type: integer}, description: The nodes that do not support it}
+        nodes: {type: array, items: {$ref: '#/components/schemas/NodeBuild'}}
+    Finalized:
+      type: object
+      required: [previous, active]
+      properties:
+        previous: {type: integer, description: The format version that was active}
+        active: {type: integer}
     LostLink:
       type: object
       description: No traffic from one node reaches the other, although both are up.
@@ -1724,6 +1793,7 @@ components:
         obstacle: {type: [string, 'null'], description: Why it cannot be emptied}
         devices: {type: array, items: {$ref: '#/components/schemas/Device'}}
         links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
+        build: {anyOf: [{$ref: '#/components/schemas/Build'}, {type: 'null'}]}
     DataLink:
       type: object
       description: What carries a node's data stream to another node. Counts are since the node started.
@@ -1861,6 +1931,7 @@ components:
         configuredVoters: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: From this node's configuration}
         nodes: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: The registered nodes}
         highestId: {type: integer, description: Of the nodes that have registered or joined}
+        formatVersion: {type: [integer, 'null'], description: The active format version of a founded cluster}
     Join:
       type: object
       additionalProperties: false

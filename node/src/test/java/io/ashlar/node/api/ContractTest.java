@@ -8,6 +8,7 @@ import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.api.UpgradeSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.swagger.v3.parser.OpenAPIV3Parser;
 import io.swagger.v3.parser.core.models.ParseOptions;
@@ -53,6 +54,7 @@ class ContractTest {
                     NodeSchemas.class,
                     SnapshotSchemas.class,
                     StatisticsSchemas.class,
+                    UpgradeSchemas.class,
                     VolumeSchemas.class);
 
     /** Protects callers: each route is in the document, and nothing else is. */
@@ -80,7 +82,7 @@ class ContractTest {
         assertThat(new TreeSet<>(types.stream().map(Class::getSimpleName).toList()))
                 .containsAll(
                         DOCUMENT.path("components").path("schemas").propertyNames().stream()
-                                .filter(name -> !name.equals("Health"))
+                                .filter(name -> !name.matches("Health|Phase"))
                                 .toList());
         return types.stream()
                 .map(type -> DynamicTest.dynamicTest(type.getSimpleName(), () -> check(type)));

@@ -3,6 +3,7 @@ package io.ashlar.node.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.node.OperatorException;
@@ -85,5 +86,18 @@ class NodeDirectoryTest {
         assertThatThrownBy(this::open).hasMessageContaining("is damaged");
         Files.writeString(file, good);
         open().close();
+    }
+
+    /** Protects the data of a finalized cluster from an older build. */
+    @Test
+    void aDirectoryOfANewerFormatVersionIsRefused() {
+        int newer = Build.CURRENT.newestFormat() + 1;
+        try (NodeDirectory opened = NodeDirectory.open(directory, CLUSTER, NODE)) {
+            opened.noteFormat(newer);
+            opened.noteFormat(1); // as while the log is replayed
+        }
+        assertThatThrownBy(() -> NodeDirectory.open(directory, CLUSTER, NODE))
+                .isInstanceOf(OperatorException.class)
+                .hasMessageContaining("uses format version " + newer);
     }
 }

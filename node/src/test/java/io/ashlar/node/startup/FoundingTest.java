@@ -3,6 +3,7 @@ package io.ashlar.node.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.QueuePolicy;
+import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Planner;
@@ -127,5 +128,22 @@ class FoundingTest {
         start(1);
         shard.fireTimers();
         assertThat(metadata.submitted).isEmpty();
+    }
+
+    /**
+     * Protects a new cluster from needing a finalization: it has the newest version of its nodes.
+     */
+    @Test
+    void beginsWithTheNewestFormatVersionThatAllVotersSupport() {
+        for (int node = 1; node <= 3; node++) {
+            Command registration = new Command.RegisterNode(Fixtures.node(node, 100 + node));
+            metadata.apply(new Command.Announce(registration, new Build("x", 1, 2 + node)));
+        }
+        start(3);
+        for (int i = 0; i < 4; i++) {
+            shard.fireTimers();
+        }
+        assertThat(metadata.state().isFounded()).isTrue();
+        assertThat(metadata.state().versions().active()).isEqualTo(3);
     }
 }

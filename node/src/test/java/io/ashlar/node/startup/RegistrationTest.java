@@ -2,6 +2,7 @@ package io.ashlar.node.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Build;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControllerRanges;
@@ -126,5 +127,18 @@ class RegistrationTest {
         metadata.apply(new Command.RegisterNode(Fixtures.node(1, 202)));
         shard.run();
         assertThat(fatal).isEmpty();
+    }
+
+    /** Protects a finalized cluster from a build that lacks its formats. */
+    @Test
+    void givesUpWhenTheClusterHasANewerFormatVersion() {
+        int newer = Build.CURRENT.newestFormat() + 1;
+        Command registration = new Command.RegisterNode(Fixtures.node(1, 100));
+        metadata.apply(new Command.Announce(registration, new Build("newer", 1, newer)));
+        metadata.apply(new Command.FinalizeUpgrade(newer));
+        start(Fixtures.CLUSTER);
+        assertThat(fatal).hasSize(1);
+        assertThat(fatal.getFirst()).hasMessageContaining("uses format version " + newer);
+        assertThat(metadata.state().nodes().get(new NodeId(1)).incarnation()).isEqualTo(100);
     }
 }

@@ -10,17 +10,23 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.UUID;
 
 /**
- * First frame of a connection: asks for a stream. 37 bytes; this layout never changes, though later
- * versions may append to it.
+ * First frame of a connection: asks for a stream. 39 bytes; this layout never changes, though later
+ * versions may append to it. The frame's version is the oldest that the sender speaks.
  *
  * @param cluster of the sender
  * @param from the sender
  * @param to the node that it means to talk to
  * @param lane 0 liveness, 1 data
  * @param stream higher than any that this process asked for before
+ * @param versionMax the newest wire version that the sender speaks
  */
-record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream) {
+record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream, int versionMax) {
     static final int TYPE = 1;
+
+    /** Of this build. */
+    Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream) {
+        this(cluster, from, to, lane, stream, PeerFrame.VERSION_MAX);
+    }
 
     ByteBuf frame(ByteBufAllocator allocator) {
         ByteBuf frame = allocator.directBuffer(128).writerIndex(PeerFrame.HEADER_BYTES);
@@ -32,12 +38,12 @@ record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream) {
                     case LIVENESS -> 0;
                     case DATA -> 1;
                 });
-        frame.writeLong(stream);
+        frame.writeLong(stream).writeShort(versionMax);
         PeerFrame.seal(frame, TYPE);
         return frame;
     }
 
-    static Hello decode(ByteBuf body) {
+    static Hello decode(int version, ByteBuf body) {
         UUID cluster = Wire.readUuid(body);
         ProcessId from = readProcess(body);
         NodeId to = readNode(body);
@@ -48,7 +54,13 @@ record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream) {
                     case 1 -> Lane.DATA;
                     default -> throw new WireFormatException("lane " + laneCode);
                 };
-        return new Hello(cluster, from, to, lane, Wire.readLong(body));
+        return new Hello(
+                cluster, from, to, lane, Wire.readLong(body), readVersionMax(version, body));
+    }
+
+    /** Earlier releases speak only the version of their frames, and do not send this field. */
+    static int readVersionMax(int version, ByteBuf body) {
+        return body.isReadable() ? Wire.readShort(body) : version;
     }
 
     static ProcessId readProcess(ByteBuf body) {

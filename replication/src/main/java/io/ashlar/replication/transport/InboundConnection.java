@@ -60,7 +60,7 @@ final class InboundConnection extends FrameDecoder {
     void onFrame(int version, int type, ByteBuf body) {
         ProcessId from = peer;
         if (from != null) {
-            checkVersion(version);
+            PeerFrame.checkVersion(version);
             confirm(from);
             if (type == LinkSignal.TYPE) {
                 upgrade.onSignal(LinkSignal.decode(body));
@@ -70,7 +70,7 @@ final class InboundConnection extends FrameDecoder {
         } else if (moving) {
             throw new WireFormatException("type " + type + " before the Hello was answered");
         } else if (type == Hello.TYPE) {
-            onHello(version, Hello.decode(body));
+            onHello(version, Hello.decode(version, body));
         } else {
             throw new WireFormatException("type " + type + " before a Hello");
         }
@@ -79,17 +79,11 @@ final class InboundConnection extends FrameDecoder {
     /** A frame that came by UCX. */
     void onUcxFrame(int version, int type, ByteBuf body) {
         try {
-            checkVersion(version);
+            PeerFrame.checkVersion(version);
             lane.deliver(Objects.requireNonNull(peer), type, body);
         } catch (WireFormatException e) {
             // Not a fault of the link: TCP would bring the same message.
             end("bad frame: " + e.getMessage());
-        }
-    }
-
-    private static void checkVersion(int version) {
-        if (version != PeerFrame.VERSION) {
-            throw new WireFormatException("version " + version + " after the Hello");
         }
     }
 
@@ -115,7 +109,9 @@ final class InboundConnection extends FrameDecoder {
         if (refusal.isEmpty()) {
             peer = hello.from();
             LOG.info("{} stream {} from {} stands", lane.lane(), hello.stream(), hello.from());
-            sendFrame(new HelloAck(lane.settings().self()).frame(channel().alloc()));
+            sendFrame(
+                    new HelloAck(lane.settings().self(), PeerFrame.VERSION_MAX)
+                            .frame(channel().alloc()));
             hasLeftTls = stopEncryptingIfAgreed();
         } else {
             endAfter(

@@ -48,10 +48,15 @@ final class OutgoingConnection extends FrameDecoder {
     void onFrame(int version, int type, ByteBuf body) {
         if (queue == null && type == HelloRefused.TYPE) {
             end("refused: " + HelloRefused.decode(body).reason());
-        } else if (version != PeerFrame.VERSION) {
-            end("it answers in version " + version + ", this node speaks " + PeerFrame.VERSION);
+        } else if (version > PeerFrame.VERSION_MAX) {
+            end(
+                    "it answers in version "
+                            + version
+                            + ", this node speaks up to "
+                            + PeerFrame.VERSION_MAX);
         } else if (queue == null && type == HelloAck.TYPE) {
-            ProcessId accepting = HelloAck.decode(body).accepting();
+            HelloAck ack = HelloAck.decode(version, body);
+            ProcessId accepting = ack.accepting();
             if (!accepting.node().equals(hello.to())) {
                 throw new WireFormatException("accepted by " + accepting);
             }
@@ -63,7 +68,7 @@ final class OutgoingConnection extends FrameDecoder {
             stopEncryptingIfAgreed();
             SendQueue opened = stream.newQueue();
             queue = opened;
-            stream.onStanding(this, accepting, opened);
+            stream.onStanding(this, accepting, ack.versionMax(), opened);
             // Tells the peer at once that answers find this stream (InboundConnection#onBeat).
             sendFrame(PeerFrame.beat(channel().alloc()));
             upgrade.offer();

@@ -45,7 +45,8 @@ final class OutgoingStream {
     private String lastComplaint = "";
 
     /** A stream that stands. */
-    private record Standing(ProcessId peer, SendQueue queue, OutgoingConnection connection) {}
+    private record Standing(
+            ProcessId peer, int versionMax, SendQueue queue, OutgoingConnection connection) {}
 
     OutgoingStream(TransportLane lane, NodeId to) {
         this.lane = lane;
@@ -60,7 +61,7 @@ final class OutgoingStream {
     /** Any thread. Borrows a sealed frame; false if it will not be sent. */
     boolean send(ByteBuf frame) {
         Standing now = standing;
-        if (now == null) {
+        if (now == null || PeerFrame.version(frame) > now.versionMax) {
             return false;
         }
         return switch (now.queue.offer(frame)) {
@@ -179,12 +180,12 @@ final class OutgoingStream {
                 });
     }
 
-    void onStanding(OutgoingConnection by, ProcessId peer, SendQueue queue) {
+    void onStanding(OutgoingConnection by, ProcessId peer, int versionMax, SendQueue queue) {
         lastComplaint = "";
         LOG.info("{} stream to {} stands", lane.lane(), peer);
         // First the queue, then the news: a family may send from within connected(). Nothing goes
         // out before the last family knows, since that takes another turn of the loop.
-        standing = new Standing(peer, queue, by);
+        standing = new Standing(peer, versionMax, queue, by);
         lane.connected(peer);
     }
 

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.Crc32c;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
@@ -16,7 +17,8 @@ import io.netty.buffer.ByteBufAllocator;
  */
 final class PeerFrame {
     static final int MAGIC = 0x4153484C;
-    static final int VERSION = 4;
+    static final int VERSION_MIN = FormatVersion.OLDEST.wire();
+    static final int VERSION_MAX = FormatVersion.NEWEST.wire();
     static final int HEADER_BYTES = 32;
 
     /** Types below are the transport's own. */
@@ -53,7 +55,7 @@ final class PeerFrame {
         try {
             frame.writerIndex(HEADER_BYTES);
             message.encode(frame);
-            seal(frame, message.type(), message.selfCheckedBytes());
+            seal(frame, message.wireVersion(), message.type(), message.selfCheckedBytes());
             return frame.retain();
         } finally {
             frame.release();
@@ -79,7 +81,7 @@ final class PeerFrame {
 
     /** Fills the header of a frame whose body stands behind it, except for the sequence number. */
     static void seal(ByteBuf frame, int type) {
-        seal(frame, type, 0);
+        seal(frame, VERSION_MIN, type, 0);
     }
 
     /**
@@ -87,14 +89,14 @@ final class PeerFrame {
      *
      * @param selfCheckedBytes as in {@link PeerMessage#selfCheckedBytes}
      */
-    private static void seal(ByteBuf frame, int type, int selfCheckedBytes) {
+    private static void seal(ByteBuf frame, int version, int type, int selfCheckedBytes) {
         int bodyBytes = frame.writerIndex() - HEADER_BYTES;
         Check.argument(
                 bodyBytes <= PeerTransport.BODY_BYTES_MAX,
                 "message of type %s with a body of %s bytes",
                 type,
                 bodyBytes);
-        frame.setInt(0, MAGIC).setShort(VERSION_AT, VERSION).setShort(TYPE_AT, type);
+        frame.setInt(0, MAGIC).setShort(VERSION_AT, version).setShort(TYPE_AT, type);
         frame.setInt(SELF_CHECKED_AT, selfCheckedBytes).setInt(BODY_BYTES_AT, bodyBytes);
         frame.setInt(BODY_CRC_AT, crc(frame, HEADER_BYTES, bodyBytes - selfCheckedBytes));
     }
@@ -149,6 +151,16 @@ final class PeerFrame {
         int selfChecked = in.getInt(at + SELF_CHECKED_AT);
         if (selfChecked < 0 || selfChecked > bodyBytes) {
             throw new WireFormatException(selfChecked + " checked bytes in " + bodyBytes);
+        }
+    }
+
+    /**
+     * @throws WireFormatException if a frame of a stream is newer than this build's handshake
+     *     allowed
+     */
+    static void checkVersion(int version) {
+        if (version > VERSION_MAX) {
+            throw new WireFormatException("version " + version + " after the Hello");
         }
     }
 

@@ -304,14 +304,15 @@ final class TransportLane {
     /** Whether a Hello leads to a stream: "", or why not, for the person who reads it there. */
     String accept(InboundConnection connection, int version, Hello hello) {
         ProcessId self = settings.self();
-        if (version != PeerFrame.VERSION) {
+        boolean isTooOld = hello.versionMax() < PeerFrame.VERSION_MIN;
+        if (isTooOld || version > PeerFrame.VERSION_MAX) {
             return String.format(
                     "peer %s speaks version %s of this protocol, %s version %s: upgrade %s",
                     hello.from().node(),
-                    version,
+                    isTooOld ? hello.versionMax() : version,
                     self.node(),
-                    PeerFrame.VERSION,
-                    version < PeerFrame.VERSION ? hello.from().node() : self.node());
+                    isTooOld ? PeerFrame.VERSION_MIN : PeerFrame.VERSION_MAX,
+                    isTooOld ? hello.from().node() : self.node());
         }
         if (!hello.cluster().equals(settings.cluster())) {
             return String.format(

@@ -14,7 +14,7 @@
  *
  * <pre>
  *  0  magic          4   0x4153484C, "ASHL"
- *  4  version        2   of types and bodies; now 4
+ *  4  version        2   the wire version that a receiver needs for this type
  *  6  type           2   below
  *  8  self-checked   4   bytes at the end of the body with checksums of their own
  * 12  body length    4   bytes
@@ -24,7 +24,8 @@
  * </pre>
  *
  * <p>The header, Hello and HelloRefused keep their layout in all versions, so that nodes of
- * different versions can tell each other why they do not talk.
+ * different versions can tell each other why they do not talk. Hello and HelloAck name the newest
+ * version of each end, and a stream carries no message that is newer than its receiver.
  *
  * <h2>Message types</h2>
  *

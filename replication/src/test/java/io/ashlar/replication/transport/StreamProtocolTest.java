@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.netty.buffer.ByteBuf;
@@ -164,18 +165,92 @@ class StreamProtocolTest {
         peer.write(
                 RawPeer.hello(RawPeer.SELF, 1).frame(UnpooledByteBufAllocator.DEFAULT),
                 frame -> {
-                    frame.setShort(4, PeerFrame.VERSION + 1);
+                    frame.setShort(4, PeerFrame.VERSION_MAX + 1);
                     PeerFrame.stamp(frame, 0);
                 });
         RawPeer.Answer answer = peer.read();
         assertThat(answer.type()).isEqualTo(HelloRefused.TYPE);
         assertThat(HelloRefused.decode(Unpooled.wrappedBuffer(answer.body())).reason())
-                .contains("node2 speaks version " + (PeerFrame.VERSION + 1))
+                .contains("node2 speaks version " + (PeerFrame.VERSION_MAX + 1))
                 .contains("upgrade node1");
         assertThat(peer.isClosedByPeer()).isTrue();
     }
 
-    /** The same, when it is this node that connects: it goes on trying, and takes no messages. */
+    /** Protects rolling upgrades: a newer build that still speaks this version is a peer. */
+    @Test
+    void aPeerWithANewerVersionIsToldWhatThisNodeDecodes() throws Exception {
+        RawPeer peer = connect();
+        int newer = PeerFrame.VERSION_MAX + 1;
+        peer.send(new Hello(TestCluster.CLUSTER, RawPeer.SELF, node(1), Lane.DATA, 1, newer));
+        RawPeer.Answer answer = peer.read();
+        assertThat(answer.type()).isEqualTo(HelloAck.TYPE);
+        HelloAck ack = HelloAck.decode(answer.version(), Unpooled.wrappedBuffer(answer.body()));
+        assertThat(ack.versionMax()).isEqualTo(PeerFrame.VERSION_MAX);
+        peer.send(7);
+        await(() -> victim.data.numbers().contains(7L));
+    }
+
+    /** Protects operators who missed the full stop: the node that is too old is named. */
+    @Test
+    void aPeerWithoutACommonVersionIsRefusedByName() throws Exception {
+        int older = PeerFrame.VERSION_MIN - 1;
+        assertThat(
+                        refusal(
+                                new Hello(
+                                        TestCluster.CLUSTER,
+                                        RawPeer.SELF,
+                                        node(1),
+                                        Lane.DATA,
+                                        1,
+                                        older)))
+                .contains("node2 speaks version " + older, "upgrade node2");
+    }
+
+    private record OfVersion(Note note, int wireVersion) implements PeerMessage {
+        @Override
+        public int type() {
+            return note.type();
+        }
+
+        @Override
+        public void encode(ByteBuf out) {
+            note.encode(out);
+        }
+    }
+
+    /** Protects an older peer from a message that it cannot decode. */
+    @Test
+    void aStreamCarriesNothingNewerThanItsReceiver() throws Exception {
+        try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {
+            cluster.publish(node(2), (InetSocketAddress) listener.getLocalSocketAddress());
+            victim.transport.peers(List.of(node(2)));
+            RawPeer accepted;
+            RawPeer.Answer hello;
+            do {
+                accepted = new RawPeer(listener.accept());
+                open.add(accepted);
+                hello = accepted.read();
+            } while (Hello.decode(hello.version(), Unpooled.wrappedBuffer(hello.body())).lane()
+                    != Lane.DATA);
+            int newest = PeerFrame.VERSION_MAX + 1;
+            accepted.write(
+                    new HelloAck(RawPeer.SELF, newest).frame(UnpooledByteBufAllocator.DEFAULT),
+                    _ -> {});
+            await(() -> !victim.data.streams.isEmpty());
+
+            assertThat(
+                            victim.transport.send(
+                                    Lane.DATA, node(2), new OfVersion(new Note(1), newest + 1)))
+                    .isFalse();
+            assertThat(
+                            victim.transport.send(
+                                    Lane.DATA, node(2), new OfVersion(new Note(2), newest)))
+                    .isTrue();
+            assertThat(accepted.read().version()).isEqualTo(newest);
+        }
+    }
+
+    /** When this node connects and is refused, it goes on trying, and takes no messages. */
     @Test
     void aRefusedSenderHasNoStream() throws Exception {
         try (ServerSocket listener = new ServerSocket(0, 5, InetAddress.getByName("127.0.0.1"))) {

@@ -138,6 +138,7 @@ final class JobFlaws {
                 state.settings(),
                 jobs,
                 state.administration(),
+                state.versions(),
                 state.imports(),
                 state.access());
     }

@@ -61,6 +61,7 @@ final class EveryVerbIT {
                 hosts(cluster, verbs);
                 questionsAndRepeats(cluster, verbs);
                 theCluster(cluster, verbs);
+                upgrade(verbs);
                 nodes(cluster, verbs);
                 aDevice(cluster, verbs, disk);
                 cluster.dev("stop");
@@ -72,6 +73,21 @@ final class EveryVerbIT {
             }
         }
         cluster.destroy();
+    }
+
+    private static void upgrade(Verbs verbs) throws Exception {
+        assertThat(verbs.run("upgrade status").path("phase").asString()).isEqualTo("CURRENT");
+        int active = verbs.run("upgrade finalize").path("active").asInt();
+        List<String> supported = List.of(HOME + "/bin/ashlar", "upgrade", "supported");
+        assertThat(
+                        Program.run(
+                                        Duration.ofMinutes(1),
+                                        Map.of("ASHLAR_NO_BUILD", "1"),
+                                        supported)
+                                .orThrow()
+                                .output())
+                .endsWith(" " + active + "\n");
+        verbs.note("upgrade supported");
     }
 
     private static void volumes(Verbs verbs) throws Exception {

@@ -1,0 +1,88 @@
+package io.ashlar.node.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.UpgradeSchemas;
+import io.ashlar.api.UpgradeSchemas.Phase;
+import io.ashlar.common.Build;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.command.Command;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Versions in the API, and JSON between nodes of different builds. */
+class UpgradeApiTest extends ApiFixture {
+    private static final Build OLD = new Build("1.0", 1, 1);
+    private static final Build NEW = new Build("2.0", 1, 2);
+
+    private void run(Build build, int... nodes) {
+        for (int node : nodes) {
+            var record = metadata.state().nodes().get(new NodeId(node));
+            metadata.apply(new Command.Announce(new Command.ReturnNode(record), build));
+        }
+    }
+
+    private UpgradeSchemas.Upgrade upgrade() {
+        return get("/v1/upgrade", UpgradeSchemas.Upgrade.class);
+    }
+
+    /** Protects a node that is down during an upgrade from being left behind. */
+    @Test
+    void finalizingWaitsForEveryNode() {
+        run(OLD, 1, 2, 3);
+        assertThat(upgrade().phase()).isEqualTo(Phase.CURRENT);
+        run(NEW, 1, 2);
+        down.add(3);
+        assertThat(upgrade().phase()).isEqualTo(Phase.MIXED);
+        assertThat(upgrade().lacking()).containsExactly(3);
+        ClusterSchemas.Failure refused = failure(send("POST", "/v1/upgrade/finalize", ""), 409);
+        assertThat(refused.code()).isEqualTo("format_version");
+        assertThat(refused.message()).endsWith("not supported by node 3");
+
+        ClusterSchemas.Status status = get("/v1/status", ClusterSchemas.Status.class);
+        assertThat(status.formats().version()).isEqualTo(1);
+        assertThat(status.nodes())
+                .extracting(node -> node.build().software())
+                .containsExactly("2.0", "2.0", "1.0");
+
+        run(NEW, 3);
+        assertThat(upgrade().phase()).isEqualTo(Phase.READY_TO_FINALIZE);
+        assertThat(query("POST", "/v1/upgrade/finalize", "dryRun=true", "").status())
+                .isEqualTo(200);
+        assertThat(metadata.state().versions().active()).isEqualTo(1);
+        ApiResponse done = send("POST", "/v1/upgrade/finalize", "");
+        assertThat(Json.MAPPER.readValue(done.body(), UpgradeSchemas.Finalized.class))
+                .isEqualTo(new UpgradeSchemas.Finalized(1, 2));
+    }
+
+    /** Protects scripts that always finalize: a release without new formats needs nothing. */
+    @Test
+    void aReleaseWithTheSameFormatsIsMixedUntilAllNodesRunIt() {
+        run(OLD, 1, 2, 3);
+        run(new Build("1.1", 1, 1), 1);
+        assertThat(upgrade().phase()).isEqualTo(Phase.MIXED);
+        assertThat(upgrade().lacking()).isEmpty();
+        assertThat(send("POST", "/v1/upgrade/finalize", "").status()).isEqualTo(200);
+        assertThat(metadata.state().versions().active()).isEqualTo(1);
+    }
+
+    /** Protects a node of another build from counting as down. */
+    @Test
+    void aPeersResponseMayHaveMoreFieldsOrFewer() {
+        String json =
+                "{\"cluster\": \"%s\", \"node\": 2, \"newer\": {\"a\": 1}}"
+                        .formatted(new UUID(1, 2));
+        assertThat(Json.PEERS.readValue(json, NodeSchemas.Local.class).node()).isEqualTo(2);
+    }
+
+    /**
+     * Protects a forwarded request from an older node's refusal of a field that it does not use.
+     */
+    @Test
+    void aRequestToAPeerLeavesOutUnusedFields() {
+        assertThat(Json.PEERS.writeValueAsString(new NodeSchemas.ReplaceDevice(null)))
+                .isEqualTo("{}");
+    }
+}
