@@ -15,3 +15,6 @@ ashlar_run_options: ""
 ashlar_health_timeout: 3600
 ashlar_drain_timeout: 86400
 ashlar_restart_pause: 15
+ashlar_upgrade_check_timeout: 30
+ashlar_full_stop: false
+ashlar_allow_pause: false

@@ -1,0 +1,2 @@
+---
+ashlar_node_upgrade_marker: /var/cache/ashlar.upgrading
