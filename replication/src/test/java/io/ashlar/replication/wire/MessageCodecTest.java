@@ -9,6 +9,7 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.CompareMark;
+import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -21,6 +22,9 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -245,5 +249,22 @@ class MessageCodecTest {
                 .encode(out);
         assertThatThrownBy(() -> GroupMessage.decode(0x0101, out))
                 .isInstanceOf(WireFormatException.class);
+    }
+
+    /** Protects nodes of an older build: the type and checksum of each sample stay as they are. */
+    @Test
+    void messagesAreEncodedAsTheyWere() throws IOException {
+        Path golden = Path.of("src/test/resources/golden/messages.txt");
+        List<String> lines = messages().stream().map(MessageCodecTest::fingerprint).toList();
+        if (Boolean.getBoolean("golden.update")) {
+            Files.write(golden, lines);
+        }
+        assertThat(lines).isEqualTo(Files.readAllLines(golden));
+    }
+
+    private static String fingerprint(PeerMessage message) {
+        byte[] body = encode(message);
+        return "%04x %d %08x"
+                .formatted(message.type(), body.length, Crc32c.of(body, 0, body.length));
     }
 }

@@ -22,11 +22,18 @@ import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.Reset;
 import io.ashlar.volume.VolumeTotals;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -366,5 +373,50 @@ class VolumeMessagesPropertyTest {
                         new VolumeId(1), 1, 1, Transfer.Cause.IMPLICIT, 1, 1, 1, 1, handOver);
         assertThat(encode(state).readableBytes()).isLessThan(PeerTransport.BODY_BYTES_MAX);
         assertThat(VolumeMessages.decode(state.type(), encode(state))).isEqualTo(state);
+    }
+
+    /**
+     * Protects nodes of an older build: what it sent is still decoded, and encoded alike. With
+     * {@code -Dgolden.update=true}, samples of new types are appended.
+     */
+    @Test
+    void messagesOfEarlierBuildsKeepTheirLayout() throws IOException {
+        Path golden = Path.of("src/test/resources/golden/messages.txt");
+        List<String> lines = new ArrayList<>(Files.readAllLines(golden));
+        Set<Integer> types = new HashSet<>();
+        for (String line : lines) {
+            int type = Integer.parseInt(line.substring(0, 4), 16);
+            ByteBuf body = Unpooled.wrappedBuffer(ByteBufUtil.decodeHexDump(line.substring(5)));
+            assertThat(sample(VolumeMessages.decode(type, body))).isEqualTo(line);
+            types.add(type);
+        }
+        List<String> missing = samplesOfOtherTypes(types);
+        if (Boolean.getBoolean("golden.update")) {
+            lines.addAll(missing);
+            Files.write(golden, lines);
+        } else {
+            assertThat(missing).as("types without a golden sample").isEmpty();
+        }
+    }
+
+    /** Of each type, the shortest messages of a few different lengths. */
+    private List<String> samplesOfOtherTypes(Set<Integer> known) {
+        TreeMap<Integer, TreeMap<Integer, String>> byTypeAndLength = new TreeMap<>();
+        for (int i = 0; i < 2000; i++) {
+            PeerMessage message = message();
+            if (!known.contains(message.type())) {
+                String sample = sample(message);
+                byTypeAndLength
+                        .computeIfAbsent(message.type(), _ -> new TreeMap<>())
+                        .putIfAbsent(sample.length(), sample);
+            }
+        }
+        return byTypeAndLength.values().stream()
+                .flatMap(samples -> samples.values().stream().limit(6))
+                .toList();
+    }
+
+    private static String sample(PeerMessage message) {
+        return "%04x %s".formatted(message.type(), ByteBufUtil.hexDump(encode(message)));
     }
 }
