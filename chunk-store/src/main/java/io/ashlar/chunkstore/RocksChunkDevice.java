@@ -21,6 +21,7 @@ import java.util.function.IntPredicate;
  * DIRECTORY/pages           which parts of that are taken, since the last clean end
  * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
  * DIRECTORY/reserve         preallocated space, released when the file system is full
+ * DIRECTORY/control-state/  the node's backups of the control state
  * DIRECTORY/native/         RocksDB's native library, unless configured otherwise
  * </pre>
  *
@@ -29,6 +30,9 @@ import java.util.function.IntPredicate;
  * (executor {@code Runnable::run}).
  */
 public final class RocksChunkDevice {
+    /** The node's own; it is set aside with the device. */
+    public static final String BACKUP_DIRECTORY = DeviceDirectory.BACKUPS;
+
     private RocksChunkDevice() {}
 
     /**
@@ -81,5 +85,14 @@ public final class RocksChunkDevice {
      */
     public static Optional<DeviceId> identify(Path directory) {
         return DeviceIdentity.read(directory).map(DeviceIdentity::device);
+    }
+
+    /**
+     * Checks that a directory holds a device of this cluster and node, without opening it.
+     *
+     * @throws DeviceException if it does not
+     */
+    public static void check(DeviceConfig config) {
+        DeviceDirectory.check(config);
     }
 }

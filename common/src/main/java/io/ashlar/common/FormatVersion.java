@@ -17,7 +17,7 @@ public record FormatVersion(int number, int wire, int state, int device) {
     public static final int BASELINE = 1;
 
     /** Oldest first. An entry never changes once it is released. */
-    public static final List<FormatVersion> KNOWN = List.of(new FormatVersion(1, 4, 24, 4));
+    public static final List<FormatVersion> KNOWN = List.of(new FormatVersion(1, 4, 25, 4));
 
     public static final FormatVersion OLDEST = KNOWN.getFirst();
     public static final FormatVersion NEWEST = KNOWN.getLast();

@@ -1,7 +1,10 @@
 package io.ashlar.metadata;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.security.Membership;
 import io.ashlar.security.NodeCredentials;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,5 +93,38 @@ public record MetadataConfig(
                         Duration.ofSeconds(10),
                         50_000,
                         10_000);
+    }
+
+    /** The same for a node that starts without a vote, and asks these voters to take it in. */
+    public MetadataConfig joining(List<Voter> others) {
+        return new MetadataConfig(
+                node,
+                clusterId,
+                directory,
+                raftAddress,
+                others,
+                false,
+                bootId,
+                timing,
+                halted,
+                credentials);
+    }
+
+    EngineConfig engine(long generation, Membership membership) {
+        return new EngineConfig(
+                node,
+                raftAddress,
+                Generation.id(clusterId, generation),
+                directory,
+                voters,
+                bootstrap,
+                bootId,
+                new EngineConfig.Timing(
+                        timing.electionMin(),
+                        timing.electionMax(),
+                        timing.snapshotEntries(),
+                        timing.keepEntries()),
+                halted,
+                credentials.map(present -> present.tls(membership)));
     }
 }

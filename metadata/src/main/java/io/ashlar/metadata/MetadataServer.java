@@ -16,8 +16,11 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.submission.ReadBarriers;
 import io.ashlar.metadata.submission.Submissions;
 import io.ashlar.metadata.submission.Watchers;
+import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.EntryCodec;
 import io.ashlar.security.NodeIdentity;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,31 +67,23 @@ public final class MetadataServer implements AutoCloseable {
      *     already running elsewhere. The message says what to do
      */
     public static MetadataServer start(MetadataConfig config) {
-        return new MetadataServer(config);
+        return start(config, 0);
     }
 
-    private MetadataServer(MetadataConfig config) {
+    /**
+     * The same in a {@linkplain io.ashlar.metadata.engine.Generation generation} of the cluster.
+     */
+    public static MetadataServer start(MetadataConfig config, long generation) {
+        return new MetadataServer(config, generation);
+    }
+
+    private MetadataServer(MetadataConfig config, long generation) {
         MetadataConfig.Timing timing = config.timing();
         timer =
                 new ScheduledThreadPoolExecutor(
                         1, Thread.ofPlatform().daemon().name("metadata-timer").factory());
         timer.setRemoveOnCancelPolicy(true);
-        EngineConfig engineConfig =
-                new EngineConfig(
-                        config.node(),
-                        config.raftAddress(),
-                        config.clusterId(),
-                        config.directory(),
-                        config.voters(),
-                        config.bootstrap(),
-                        config.bootId(),
-                        new EngineConfig.Timing(
-                                timing.electionMin(),
-                                timing.electionMax(),
-                                timing.snapshotEntries(),
-                                timing.keepEntries()),
-                        config.halted(),
-                        config.credentials().map(credentials -> credentials.tls(this::refusal)));
+        EngineConfig engineConfig = config.engine(generation, this::refusal);
         boolean started = false;
         try {
             engine = RatisEngine.start(engineConfig, new Machine());
@@ -229,6 +224,13 @@ public final class MetadataServer implements AutoCloseable {
         @Override
         public byte[] save() {
             return replica.save();
+        }
+
+        @Override
+        public byte[] view() {
+            ByteBuf out = Unpooled.buffer();
+            BackupCodec.writeState(out, watchers.state());
+            return ByteBufUtil.getBytes(out);
         }
 
         @Override

@@ -20,6 +20,7 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosSettings;
+import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Versions;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -62,6 +63,7 @@ final class FakeLog {
                         JobBoard.EMPTY,
                         Administration.EMPTY,
                         Versions.INITIAL,
+                        Recovery.NONE,
                         ImportBook.EMPTY,
                         Access.EMPTY));
     }
@@ -145,6 +147,7 @@ final class FakeLog {
                         state.jobs(),
                         state.administration(),
                         state.versions(),
+                        state.recovery(),
                         state.imports(),
                         state.access()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());

@@ -26,6 +26,8 @@ public final class DeviceDirectory {
     /** Which parts of that are taken, from a clean end to the next start. */
     static final String PAGES = "pages";
 
+    public static final String BACKUPS = "control-state";
+
     /** What a fresh file system has in its root. */
     private static final String LOST_AND_FOUND = "lost+found";
 
@@ -110,7 +112,13 @@ public final class DeviceDirectory {
             Files.createDirectories(aside);
             // The identity first: what is left behind by a crash is then no device.
             for (String name :
-                    List.of(DeviceIdentity.FILE, DATABASE, BLOCKS, PAGES, FlushStamp.FILE)) {
+                    List.of(
+                            DeviceIdentity.FILE,
+                            DATABASE,
+                            BLOCKS,
+                            PAGES,
+                            FlushStamp.FILE,
+                            BACKUPS)) {
                 if (Files.exists(directory.resolve(name))) {
                     Files.move(
                             directory.resolve(name),
@@ -156,7 +164,7 @@ public final class DeviceDirectory {
      *
      * @throws DeviceException if the directory is not that
      */
-    static DeviceIdentity check(DeviceConfig config) {
+    public static DeviceIdentity check(DeviceConfig config) {
         Path directory = config.directory();
         DeviceIdentity identity =
                 DeviceIdentity.read(directory)

@@ -657,6 +657,16 @@ public sealed interface Command {
      */
     record SetNodeKey(NodeId node, String expected, String key) implements Command {}
 
+    /** Lets hosts see volumes that a recovery holds. */
+    record ReleaseVolumes(List<VolumeId> volumes) implements Command {
+        public ReleaseVolumes {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** Ends a recovery, so that space is freed again. */
+    record FinishRecovery() implements Command {}
+
     /**
      * A change that somebody asked the administration interface for: done once for each key, and
      * told in the audit log. Its outcome is that of the change; a repeat has the first one's.

@@ -116,6 +116,8 @@ public final class ControlStateMachine {
             case Command.CreateToken c -> AccessRules.createToken(step, c);
             case Command.RevokeToken c -> AccessRules.revokeToken(step, c);
             case Command.SetNodeKey c -> AccessRules.setNodeKey(step, c);
+            case Command.ReleaseVolumes c -> RecoveryRules.release(step, c);
+            case Command.FinishRecovery _ -> RecoveryRules.finish(step);
             case Command.Administer c -> AdministrationRules.administer(step, c);
             case Command.ConcludeRequest c -> AdministrationRules.conclude(step, c);
         };

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Commands about volumes and who owns them (docs/protocol.md, "One owner" and "Access epochs"). */
-final class VolumeRules {
+public final class VolumeRules {
     private static final byte[] IDENTITY_NAMESPACE =
             "ashlar-volume".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
 
@@ -482,7 +482,7 @@ final class VolumeRules {
      * What hosts know the volume by: the same on every node and forever, and another one in every
      * cluster (docs/protocol.md, "Identity").
      */
-    static UUID identity(UUID clusterId, VolumeId id) {
+    public static UUID identity(UUID clusterId, VolumeId id) {
         return UUID.nameUUIDFromBytes(
                 ByteBuffer.allocate(IDENTITY_NAMESPACE.length + 24)
                         .put(IDENTITY_NAMESPACE)

@@ -25,4 +25,9 @@ public interface ReplicatedStateMachine {
 
     /** Replaces all of the state by what {@link #save} gave, on this node or another. */
     void load(byte[] snapshot);
+
+    /** What a node is told that asks before it joins the log. Called by any thread. */
+    default byte[] view() {
+        return new byte[0];
+    }
 }

@@ -101,7 +101,9 @@ public final class PlacementController {
                     .forEach(moves::take);
         }
         List<Command> commands = new ArrayList<>(JobKeeper.step(situation, moves.uneven, stamp));
-        commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
+        if (!state.recovery().isOpen()) {
+            commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
+        }
         commands.addAll(copyPoints.step(state, nowNanos, CHANGES_MAX));
         return new Plan(moves.taken, volumes(situation, links), commands);
     }

@@ -64,7 +64,9 @@ public final class Votes {
                 return replace(state, voters, voter.node(), heir, leader, absent.silent());
             }
         }
-        if (voters.size() < WANTED && voters.size() + heirs.size() >= WANTED) {
+        // An even number is left where a voter has given up its vote in order to rejoin.
+        if (voters.size() % 2 == 0
+                || (voters.size() < WANTED && voters.size() + heirs.size() >= WANTED)) {
             List<Voter> more = new ArrayList<>(voters);
             more.add(voter(best(state, voters, heirs)));
             return new Step.Change(List.copyOf(more));

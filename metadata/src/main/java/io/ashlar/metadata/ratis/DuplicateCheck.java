@@ -7,6 +7,7 @@ import io.ashlar.metadata.engine.Voter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class DuplicateCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateCheck.class);
 
     /** Where Ratis keeps the last configuration entry that it has applied. */
-    private static final String CONFIGURATION_FILE = "raft-meta.conf";
+    static final String CONFIGURATION_FILE = "raft-meta.conf";
 
     private DuplicateCheck() {}
 
@@ -41,6 +42,11 @@ final class DuplicateCheck {
     static void run(EngineConfig config, PeerQueries queries, Path current) {
         Set<Voter> voters = new LinkedHashSet<>(config.voters());
         voters.addAll(storedVoters(current.resolve(CONFIGURATION_FILE)));
+        run(config, queries, voters);
+    }
+
+    /** The same, asking these nodes. */
+    static void run(EngineConfig config, PeerQueries queries, Collection<Voter> voters) {
         Optional<String> original;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<CompletableFuture<Optional<String>>> searches =

@@ -172,8 +172,6 @@ final class LogTail {
                         + at
                         + " ("
                         + problem
-                        + "), where it may hold what was acknowledged. Rejoin: remove the node from"
-                        + " the voters, empty its metadata directory, start it without a vote, and"
-                        + " add it again");
+                        + "), where it may hold what was acknowledged. Rejoin: run 'ashlar node rejoin', and start the node again");
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos.GroupInfoRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
@@ -18,7 +19,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Checks every Raft message against the sender's certificate: the sender must be a member, and must
  * vote and append under its own id. A removed node may still ask who the members are, which is how
- * it learns of its removal.
+ * it learns of its removal. Any node may ask for the generation.
  */
 final class RaftAuthorization implements ServerInterceptor {
     private final Membership membership;
@@ -65,7 +66,7 @@ final class RaftAuthorization implements ServerInterceptor {
     }
 
     private Optional<String> refusal(NodeIdentity peer, Object message) {
-        if (message instanceof GroupInfoRequestProto) {
+        if (message instanceof GroupInfoRequestProto || message instanceof GroupListRequestProto) {
             return Optional.empty();
         }
         RaftRpcRequestProto header = GuardedServer.header(message);

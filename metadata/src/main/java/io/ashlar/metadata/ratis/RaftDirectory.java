@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ final class RaftDirectory implements AutoCloseable {
         FORMAT_TO_JOIN
     }
 
+    private static final String IDENTITY_FILE = "identity";
     private static final long IDENTITY_FILE_BYTES_MAX = 4096;
 
     private final EngineConfig config;
@@ -52,7 +54,7 @@ final class RaftDirectory implements AutoCloseable {
 
     RaftDirectory(EngineConfig config) {
         this.config = config;
-        this.identityFile = config.directory().resolve("identity");
+        this.identityFile = config.directory().resolve(IDENTITY_FILE);
     }
 
     Path raft() {
@@ -88,7 +90,7 @@ final class RaftDirectory implements AutoCloseable {
         boolean hasLog = Files.exists(current().resolve("raft-meta"));
         boolean isVoter = config.voters().stream().anyMatch(v -> v.node().equals(config.node()));
         if (Files.exists(identityFile)) {
-            Identity identity = readIdentity();
+            Identity identity = readIdentity(identityFile);
             checkOwner(identity);
             isFirstUseInThisBoot = !identity.bootId().equals(config.bootId());
             if (hasLog) {
@@ -102,9 +104,7 @@ final class RaftDirectory implements AutoCloseable {
             throw new EngineException(
                     "metadata directory "
                             + config.directory()
-                            + " holds a log but not its identity file; restore the file, or rejoin:"
-                            + " remove the node from the voters, empty the directory, start it"
-                            + " without a vote, and add it again");
+                            + " holds a log but not its identity file; restore the file, or run 'ashlar node rejoin'");
         }
         if (!isVoter) {
             return Use.FORMAT_TO_JOIN;
@@ -217,11 +217,19 @@ final class RaftDirectory implements AutoCloseable {
                 + " "
                 + what
                 + ". A voter without its log could vote twice, so it does not start. If the"
-                + " cluster is new, start it with bootstrap; else rejoin: remove the node from the"
-                + " voters, empty the directory, start it without a vote, and add it again";
+                + " cluster is new, start it with bootstrap; otherwise run 'ashlar node rejoin', and start it again";
     }
 
-    private Identity readIdentity() throws IOException {
+    /** Empty if there is none that can be read; {@link #open} says why. */
+    static Optional<Identity> identityOf(Path directory) {
+        try {
+            return Optional.of(readIdentity(directory.resolve(IDENTITY_FILE)));
+        } catch (IOException | EngineException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static Identity readIdentity(Path identityFile) throws IOException {
         if (Files.size(identityFile) > IDENTITY_FILE_BYTES_MAX) {
             throw new EngineException(identityFile + " is no identity file; restore it");
         }

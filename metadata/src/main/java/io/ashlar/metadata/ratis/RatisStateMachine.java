@@ -209,10 +209,11 @@ final class RatisStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /** A read barrier, which needs no content, or an address query. */
+    /** A read barrier, which needs no content, or one of {@link PeerQueries}. */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(PeerQueries.answer(request, addresses));
+        return CompletableFuture.completedFuture(
+                PeerQueries.answer(request, addresses, machine::view));
     }
 
     /**

@@ -38,6 +38,7 @@ import java.util.UUID;
  * @param jobs work that takes long
  * @param administration what was changed by the administration interface
  * @param versions the active format version, and the builds of the nodes
+ * @param recovery the last one from a lost majority
  * @param imports volumes that are being made from streams, and what snapshots came that way
  * @param access API tokens and the keys of nodes
  */
@@ -60,6 +61,7 @@ public record ControlState(
         JobBoard jobs,
         Administration administration,
         Versions versions,
+        Recovery recovery,
         ImportBook imports,
         Access access) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
@@ -83,6 +85,7 @@ public record ControlState(
                     JobBoard.EMPTY,
                     Administration.EMPTY,
                     Versions.INITIAL,
+                    Recovery.NONE,
                     ImportBook.EMPTY,
                     Access.EMPTY);
 
@@ -356,6 +359,20 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withRecovery(Recovery other) {
+        Draft next = new Draft(this);
+        next.recovery = other;
+        return next.done();
+    }
+
+    /** The same with the ids below these never assigned. */
+    public ControlState withNextIds(long volume, int pool) {
+        Draft next = new Draft(this);
+        next.nextVolumeId = Math.max(nextVolumeId, volume);
+        next.nextPoolId = Math.max(nextPoolId, pool);
+        return next.done();
+    }
+
     public ControlState withImports(ImportBook others) {
         Draft next = new Draft(this);
         next.imports = others;
@@ -400,6 +417,7 @@ public record ControlState(
         JobBoard jobs;
         Administration administration;
         Versions versions;
+        Recovery recovery;
         ImportBook imports;
         Access access;
 
@@ -422,6 +440,7 @@ public record ControlState(
             jobs = from.jobs;
             administration = from.administration;
             versions = from.versions;
+            recovery = from.recovery;
             imports = from.imports;
             access = from.access;
         }
@@ -446,6 +465,7 @@ public record ControlState(
                     jobs,
                     administration,
                     versions,
+                    recovery,
                     imports,
                     access);
         }

@@ -108,6 +108,13 @@ public record VolumeRecord(
         return next.done();
     }
 
+    /** The same volume after a recovery: its owner is gone, and has handed nothing over. */
+    public VolumeRecord atAccessEpoch(long epoch, long index) {
+        Draft next = new Draft(ownedBy(owner, false, index));
+        next.accessEpoch = epoch;
+        return next.done();
+    }
+
     /** The same volume with another size. */
     public VolumeRecord withBytes(long newBytes) {
         Draft next = new Draft(this);

@@ -150,6 +150,8 @@ final class CommandCodec {
     private static final int SET_NVME_KEYS = 112;
     private static final int CLAIM_CONTROLLER_RANGE = 113;
     private static final int MUTE_HEALTH = 114;
+    private static final int RELEASE_VOLUMES = 120;
+    private static final int FINISH_RECOVERY = 121;
 
     /** These two never change: a build must read them to learn that it is too old. */
     private static final int ANNOUNCE = 115;
@@ -505,6 +507,9 @@ final class CommandCodec {
                     TraitsCodec.writeAged(out.writeByte(AGE_TRASH), parts);
             case Command.CreateToken(var token) ->
                     AccessCodec.writeToken(out.writeByte(CREATE_TOKEN), token);
+            case Command.ReleaseVolumes(var volumes) ->
+                    RecoveryCodec.writeVolumes(out.writeByte(RELEASE_VOLUMES), volumes);
+            case Command.FinishRecovery() -> out.writeByte(FINISH_RECOVERY);
             case Command.RevokeToken(var name) ->
                     Fields.writeText(out.writeByte(REVOKE_TOKEN), name);
             case Command.SetNodeKey(var node, var expected, var key) -> {
@@ -821,6 +826,8 @@ final class CommandCodec {
             case UNMAP_FROM_EVERY_HOST -> new Command.UnmapFromEveryHost(Fields.readVolume(in));
             case AGE_TRASH -> new Command.AgeTrash(TraitsCodec.readAged(in));
             case CREATE_TOKEN -> new Command.CreateToken(AccessCodec.readToken(in));
+            case RELEASE_VOLUMES -> new Command.ReleaseVolumes(RecoveryCodec.readVolumes(in));
+            case FINISH_RECOVERY -> new Command.FinishRecovery();
             case REVOKE_TOKEN -> new Command.RevokeToken(Fields.readText(in));
             case SET_NODE_KEY ->
                     new Command.SetNodeKey(

@@ -24,6 +24,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosSettings;
+import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.Versions;
 import io.ashlar.metadata.state.VolumeLayers;
@@ -68,6 +69,9 @@ final class ControlStateCodec {
 
     /** The first version with the active format version and the builds of the nodes. */
     private static final int VERSION_WITH_BUILDS = 24;
+
+    /** The first version with the last recovery. */
+    private static final int VERSION_WITH_RECOVERY = 25;
 
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
@@ -121,6 +125,7 @@ final class ControlStateCodec {
         NvmeCodec.writeRanges(out, state.nodes().values());
         HealthMuteCodec.writeAll(out, state.administration().mutes());
         VersionsCodec.write(out, state.versions());
+        RecoveryCodec.write(out, state.recovery());
         AccessCodec.write(out, state.access());
     }
 
@@ -229,6 +234,7 @@ final class ControlStateCodec {
                 jobs,
                 administration,
                 version >= VERSION_WITH_BUILDS ? VersionsCodec.read(in) : Versions.INITIAL,
+                version >= VERSION_WITH_RECOVERY ? RecoveryCodec.read(in) : Recovery.NONE,
                 imports,
                 version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY);
     }

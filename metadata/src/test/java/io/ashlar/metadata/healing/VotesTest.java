@@ -72,6 +72,15 @@ class VotesTest {
     }
 
     @Test
+    void aNodeThatHasRejoinedGetsItsVoteBack() {
+        ControlState five = cluster("a", "b", "c", "d", "e");
+        assertThat(next(five, voters(1, 2, 3, 4), absent(Fixture.nodes(5), Fixture.nodes())))
+                .isEqualTo(new Votes.Step.Keep());
+        assertThat(next(five, voters(1, 2, 3, 4), nobody()))
+                .isEqualTo(new Votes.Step.Change(voters(1, 2, 3, 4, 5)));
+    }
+
+    @Test
     void votersThatShareAFailureDomainMoveApartAndTheLeaderStays() {
         ControlState state = cluster("a", "a", "c", "d");
         assertThat(next(state, voters(1, 2, 3), nobody()))

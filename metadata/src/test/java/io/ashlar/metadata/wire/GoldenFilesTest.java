@@ -2,14 +2,19 @@ package io.ashlar.metadata.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Nexus;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.IdentityCodec.Identity;
 import io.ashlar.metadata.wire.SnapshotCodec.Snapshot;
 import io.netty.buffer.ByteBuf;
@@ -21,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -71,7 +77,8 @@ class GoldenFilesTest {
                     new Written("entry-v1-access", 86),
                     new Written("entry-v1-nvme-keys", 88),
                     new Written("entry-v1-mutes", 89),
-                    new Written("entry-v1-upgrades", 91));
+                    new Written("entry-v1-upgrades", 91),
+                    new Written("entry-v1-recovery", 93));
 
     @Test
     void commandsAreWrittenAsTheyWere() throws IOException {
@@ -138,6 +145,38 @@ class GoldenFilesTest {
     void snapshotsOfEveryReleasedVersionAreRead(int version) throws IOException {
         assertThat(SnapshotCodec.read(file("snapshot-v" + version)))
                 .isEqualTo(SnapshotHistory.ofVersion(version));
+    }
+
+    /** A backup must stay readable, whatever version its snapshot has. */
+    @Test
+    void backupsAndSurveysAreReadAsTheyWereWritten() throws IOException {
+        ControlState state = SnapshotHistory.ofVersion(25).state();
+        var backup = new StateBackup(state, 1000, 7);
+        var replica =
+                new Survey.Replica(
+                        new PgId(1, 2),
+                        new DeviceId(new UUID(3, 4)),
+                        5,
+                        7,
+                        6,
+                        true,
+                        List.of(new Survey.Layer(new VolumeId(8), 9, 10)));
+        var survey =
+                new Survey(
+                        new UUID(1, 2),
+                        Fixture.node(3, 4, "rack", 2),
+                        "key",
+                        Optional.empty(),
+                        Optional.of(backup),
+                        true,
+                        List.of(replica));
+        ByteBuf out = Unpooled.buffer();
+        BackupCodec.write(out, survey);
+        if (Boolean.getBoolean("golden.update") && !Files.exists(GOLDEN.resolve("survey-v1.hex"))) {
+            golden("survey-v1", out, BackupCodec::readSurvey, survey);
+        }
+        assertThat(BackupCodec.readSurvey(out)).isEqualTo(survey);
+        assertThat(BackupCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
     }
 
     @Test

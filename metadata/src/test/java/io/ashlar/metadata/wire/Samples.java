@@ -68,7 +68,7 @@ public final class Samples {
     private static final ClusterSettings SETTINGS_OF_GOLDEN_FILES =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 16 << 20, 4L << 30);
 
-    public static final int KINDS = 91;
+    public static final int KINDS = 93;
 
     /** Those whose commands fill the golden files of snapshots. */
     static final int KINDS_OF_SNAPSHOTS = 27;
@@ -319,6 +319,8 @@ public final class Samples {
                             command(1 + 77 * random.nextInt(2)),
                             new Build("0.1.0+" + random.nextInt(3), 1, 1));
             case 90 -> new Command.FinalizeUpgrade(random.nextInt(3));
+            case 91 -> new Command.ReleaseVolumes(List.of(volume(), volume()));
+            case 92 -> new Command.FinishRecovery();
             case 78 -> new Command.ReturnNode(((Command.RegisterNode) command(1)).node());
             case 75 ->
                     random.nextInt(2) == 0

@@ -6,6 +6,7 @@ import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
@@ -27,10 +28,12 @@ import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -42,6 +45,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -84,7 +88,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withPortals,
                     SnapshotHistory::withNvmeKeys,
                     SnapshotHistory::withMutes,
-                    SnapshotHistory::withBuilds);
+                    SnapshotHistory::withBuilds,
+                    SnapshotHistory::withRecovery);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -445,5 +450,12 @@ final class SnapshotHistory {
     private static Snapshot withBuilds(Snapshot snapshot) {
         Command registration = new Command.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(snapshot, new Command.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    private static Snapshot withRecovery(Snapshot snapshot) {
+        var positions = new TreeMap<>(Map.of(new PgId(1, 0), new Recovery.Position(3, 4)));
+        var held = new TreeMap<>(Map.of(new VolumeId(1), Set.of(Hold.GROWN, Hold.LOST_WRITES)));
+        var recovery = new Recovery(2000, 1000, 2001, 5, 1029, positions, true, held);
+        return new Snapshot(snapshot.state().withRecovery(recovery), snapshot.sessions());
     }
 }

@@ -90,6 +90,9 @@ final class ReplicaRemoval {
         PgConfig config = state.placementGroups().get(pg);
         Pool pool = state.pools().get(pg.pool());
         NodeId self = environment.self().node();
+        if (state.recovery().isOpen()) {
+            return false;
+        }
         if (state.isPoolDeleted(pg.pool())) {
             return true;
         }

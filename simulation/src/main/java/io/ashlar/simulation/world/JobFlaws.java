@@ -139,6 +139,7 @@ final class JobFlaws {
                 jobs,
                 state.administration(),
                 state.versions(),
+                state.recovery(),
                 state.imports(),
                 state.access());
     }

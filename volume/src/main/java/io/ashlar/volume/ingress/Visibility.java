@@ -24,13 +24,15 @@ public final class Visibility {
         view.mappingsOf(host)
                 .forEach((lun, mapping) -> {
                     VolumeRecord volume = view.volumes().get(mapping.volume());
-                    if (volume != null) {
+                    if (volume != null && !view.recovery().holds(volume.id())) {
                         visible.put(lun, info(view, volume));
                         mapped.add(volume.id());
                     }
                 });
         for (VolumeRecord volume : view.volumes().values()) {
-            if (volume.anyHostLun() >= 0 && !mapped.contains(volume.id())) {
+            if (volume.anyHostLun() >= 0
+                    && !mapped.contains(volume.id())
+                    && !view.recovery().holds(volume.id())) {
                 visible.putIfAbsent(volume.anyHostLun(), info(view, volume));
             }
         }
@@ -42,6 +44,9 @@ public final class Visibility {
         if (ImportRecord.isImport(host)) {
             ImportRecord running = view.imports().running().get(volume.id());
             return running != null && running.host().equals(host);
+        }
+        if (view.recovery().holds(volume.id())) {
+            return false;
         }
         if (volume.anyHostLun() >= 0) {
             return true;

@@ -21,7 +21,7 @@ public record LearnState(long trusted, boolean allDirty, List<BlockRange> dirty)
     private static final int VERSION = 1;
 
     /** On the device: version, whether there is a learn state, the state. */
-    static Payload encode(@org.jspecify.annotations.Nullable LearnState state) {
+    public static Payload encode(@org.jspecify.annotations.Nullable LearnState state) {
         ByteBuf out = Unpooled.buffer();
         out.writeByte(VERSION).writeBoolean(state != null);
         if (state != null) {
@@ -33,7 +33,7 @@ public record LearnState(long trusted, boolean allDirty, List<BlockRange> dirty)
         return Payload.of(bytes);
     }
 
-    static @org.jspecify.annotations.Nullable LearnState decode(Payload payload) {
+    public static @org.jspecify.annotations.Nullable LearnState decode(Payload payload) {
         if (payload.length() == 0) {
             return null;
         }

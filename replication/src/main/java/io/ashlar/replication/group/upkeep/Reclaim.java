@@ -84,6 +84,9 @@ public final class Reclaim implements Upkeep {
 
     @Override
     public void onView(ControlState former) {
+        if (former.recovery().isOpen() && !group.view().recovery().isOpen()) {
+            onServing();
+        }
         if (former.volumes() == group.view().volumes()) {
             return;
         }
@@ -114,6 +117,9 @@ public final class Reclaim implements Upkeep {
     }
 
     private void next() {
+        if (group.view().recovery().isOpen()) {
+            return; // the state may not know every reader
+        }
         while (volume == null && !due.isEmpty() && primary.isServing()) {
             VolumeId first = due.iterator().next();
             due.remove(first);

@@ -51,7 +51,8 @@ public final class Sweep implements Upkeep {
         boolean haveGone =
                 newer.volumes().size() < former.volumes().size()
                         || newer.nextVolumeId() != former.nextVolumeId()
-                        || haveMoved(former, newer);
+                        || haveMoved(former, newer)
+                        || former.recovery().isOpen() != newer.recovery().isOpen();
         if (haveGone && primary.isServing()) {
             after(Optional.empty());
         }
@@ -64,7 +65,7 @@ public final class Sweep implements Upkeep {
     }
 
     private void after(Optional<ChunkId> after) {
-        if (primary.isClosed()) {
+        if (primary.isClosed() || group.view().recovery().isOpen()) {
             return;
         }
         replica.device()

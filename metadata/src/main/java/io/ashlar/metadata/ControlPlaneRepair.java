@@ -1,0 +1,134 @@
+package io.ashlar.metadata;
+
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.engine.EngineException;
+import io.ashlar.metadata.engine.Generation;
+import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.ratis.RemoteLog;
+import io.ashlar.metadata.ratis.StoredLog;
+import io.ashlar.metadata.replica.ControlReplica;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.wire.BackupCodec;
+import io.ashlar.metadata.wire.SnapshotCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * What a rejoin and a recovery need of the control plane outside a {@link MetadataServer}: this
+ * node's stored log, and the other nodes' engines. Everything blocks.
+ */
+public final class ControlPlaneRepair {
+    private final MetadataConfig config;
+    private final Set<String> revokedKeys;
+
+    /**
+     * @param revokedKeys of nodes whose answers do not count
+     */
+    public ControlPlaneRepair(MetadataConfig config, Collection<String> revokedKeys) {
+        this.config = config;
+        this.revokedKeys = Set.copyOf(revokedKeys);
+    }
+
+    private EngineConfig engine(long generation) {
+        return config.engine(
+                generation,
+                peer ->
+                        revokedKeys.contains(peer.key())
+                                ? Optional.of("its key is revoked")
+                                : Optional.empty());
+    }
+
+    /** The generation of the stored log; empty if the directory has none of this cluster. */
+    public OptionalLong storedGeneration() {
+        return StoredLog.idOf(config.directory())
+                .map(id -> Generation.of(config.clusterId(), id))
+                .orElse(OptionalLong.empty());
+    }
+
+    /**
+     * The state at the end of the stored log; empty if there is no log, or no cluster in it.
+     *
+     * @throws IOException if the log is damaged
+     */
+    public Optional<StateBackup> readLog() throws IOException {
+        OptionalLong generation = storedGeneration();
+        if (generation.isEmpty()) {
+            return Optional.empty();
+        }
+        ControlReplica replica = new ControlReplica();
+        try {
+            StoredLog.End end =
+                    StoredLog.replay(
+                            engine(generation.getAsLong()),
+                            (index, entry) -> replica.apply(index, Unpooled.wrappedBuffer(entry)),
+                            replica::load);
+            return Optional.of(new StateBackup(replica.state(), end.millis(), end.term()))
+                    .filter(log -> log.state().isFounded());
+        } catch (WireFormatException | EngineException | IllegalStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Creates the log of a new generation in the empty directory; this node is its only voter. */
+    public void createLog(ControlState state) throws IOException {
+        ByteBuf snapshot = Unpooled.buffer();
+        BackupCodec.writeState(snapshot, state);
+        SnapshotCodec.read(
+                snapshot.duplicate()); // a state that cannot be read must replace nothing
+        StoredLog.create(
+                engine(state.recovery().generation()),
+                state.index(),
+                ByteBufUtil.getBytes(snapshot));
+    }
+
+    /** Those of these nodes that answer, by their generation. */
+    public NavigableMap<Long, List<Voter>> generationsOf(Collection<Voter> peers) {
+        TreeMap<Long, List<Voter>> generations = new TreeMap<>();
+        new RemoteLog(engine(0))
+                .logsOf(peers)
+                .forEach((peer, logs) -> {
+                    for (UUID log : logs) {
+                        Generation.of(config.clusterId(), log)
+                                .ifPresent(generation ->
+                                        generations
+                                                .computeIfAbsent(generation, _ -> new ArrayList<>())
+                                                .add(peer));
+                    }
+                });
+        return generations;
+    }
+
+    /** The leader of a generation, if these nodes know one. */
+    public Optional<Voter> leader(long generation, Collection<Voter> peers) {
+        return new RemoteLog(engine(generation)).leader(peers);
+    }
+
+    /** Another node's view. */
+    public ControlState stateOf(long generation, Voter peer) throws IOException {
+        try {
+            return SnapshotCodec.read(
+                            Unpooled.wrappedBuffer(new RemoteLog(engine(generation)).viewOf(peer)))
+                    .state();
+        } catch (WireFormatException e) {
+            throw new IOException("the state of " + peer.node() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** See {@link RemoteLog#withdraw}. */
+    public List<Voter> withdraw(long generation, Voter leader) throws IOException {
+        return new RemoteLog(engine(generation)).withdraw(leader);
+    }
+}

@@ -1,0 +1,39 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+
+/** Commands that end what a recovery has left to an administrator. */
+final class RecoveryRules {
+    private RecoveryRules() {}
+
+    static Result release(Step step, Command.ReleaseVolumes command) {
+        ControlState state = step.state();
+        for (VolumeId volume : command.volumes()) {
+            if (!state.recovery().holds(volume)) {
+                return step.rejected(
+                        Reason.NOT_FOUND,
+                        state.nameOf(volume)
+                                + " is not held; 'ashlar recovery show' lists those that are");
+            }
+        }
+        return step.applied(state.withRecovery(state.recovery().releasing(command.volumes())));
+    }
+
+    static Result finish(Step step) {
+        ControlState state = step.state();
+        List<VolumeRecord> held = state.recovery().heldVolumes(state);
+        if (!held.isEmpty()) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    "volume "
+                            + held.getFirst().name()
+                            + " is still held; release or delete each volume that 'ashlar recovery show' lists");
+        }
+        return step.applied(state.withRecovery(state.recovery().finished()));
+    }
+}

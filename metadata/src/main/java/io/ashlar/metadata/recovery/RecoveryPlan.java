@@ -1,0 +1,346 @@
+package io.ashlar.metadata.recovery;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.recovery.ReplicaChoice.Found;
+import io.ashlar.metadata.state.Access;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Hold;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.LongStream;
+
+/**
+ * Derives the first state of a new generation (ADR 31). Pure: a dry run and a real one differ only
+ * in what the caller does with it.
+ */
+public final class RecoveryPlan {
+    /** Ids and epochs that are skipped: nodes that were not surveyed may have used them. */
+    private static final long GAP = 1 << 20;
+
+    private static final int POOL_GAP = 1 << 10;
+
+    /** No boot has this id, so no member counts as having kept its page cache. */
+    private static final UUID NO_BOOT = new UUID(0, 0);
+
+    private final SavedState saved;
+    private final ControlState old;
+    private final List<Survey> surveys;
+    private final long generation;
+    private final long epoch;
+    private final TreeMap<PgId, List<Found>> found = new TreeMap<>();
+    private final TreeMap<PgId, ReplicaChoice> choices = new TreeMap<>();
+    private final TreeMap<VolumeId, SortedMap<Integer, VolumeChunks>> chunks = new TreeMap<>();
+    private final TreeMap<VolumeId, Set<Hold>> holds = new TreeMap<>();
+    private final TreeSet<Integer> unknownPools = new TreeSet<>();
+    private final List<Long> cancelledJobs = new ArrayList<>();
+    private boolean isOutdated;
+    private ControlState state;
+
+    /**
+     * @param surveys of different nodes; the first has a device, and becomes the only voter
+     * @param nowMillis since 1970
+     */
+    public RecoveryPlan(SavedState saved, List<Survey> surveys, long nowMillis) {
+        this.saved = saved;
+        this.old = saved.backup().state();
+        this.surveys = List.copyOf(surveys);
+        this.state = old.at(old.index() + 1);
+        this.generation = Math.max(nowMillis, old.recovery().generation() + 1);
+        for (Survey survey : surveys) {
+            survey.replicas()
+                    .forEach(replica ->
+                            found.computeIfAbsent(replica.group(), _ -> new ArrayList<>())
+                                    .add(new Found(survey.node().id(), replica)));
+        }
+        // By the clock, so that two recoveries from one state do not give their entries one epoch.
+        this.epoch = Math.max(highestEpoch() + GAP, generation);
+        recoverNodes();
+        recoverGroups();
+        recoverVolumes(nowMillis);
+        isOutdated |= saved.mayBeOld() || !holds.isEmpty() || !unknownPools.isEmpty();
+        holdVolumes();
+        cancelJobs(nowMillis);
+        conclude();
+    }
+
+    private long highestEpoch() {
+        return LongStream.concat(
+                        old.placementGroups().values().stream().mapToLong(PgConfig::epoch),
+                        found.values().stream()
+                                .flatMap(List::stream)
+                                .mapToLong(each -> each.replica().epoch()))
+                .max()
+                .orElse(0);
+    }
+
+    /** Nodes may have joined, or got other keys and addresses, after the state was saved. */
+    private void recoverNodes() {
+        TreeMap<NodeId, String> keys = new TreeMap<>(old.access().nodeKeys());
+        for (Survey survey : surveys) {
+            NodeRecord node = survey.node();
+            NodeRecord known = old.nodes().get(node.id());
+            state =
+                    state.withNode(
+                            known == null
+                                    ? node
+                                    : node.with(known.adminState(), known.settings())
+                                            .withControllerRange(known.controllerRange()));
+            if (survey.key().isEmpty()) {
+                keys.remove(node.id());
+            } else if (!old.access().revokedKeys().contains(survey.key())) {
+                keys.put(node.id(), survey.key());
+            }
+        }
+        state =
+                state.withAccess(
+                        new Access(old.access().tokens(), keys, old.access().revokedKeys()));
+    }
+
+    private void recoverGroups() {
+        List<NodeRecord> nodes = surveys.stream().map(Survey::node).toList();
+        Map<Integer, List<PgConfig>> byPool = new TreeMap<>();
+        for (PgConfig group : old.placementGroups().values()) {
+            List<Found> replicas = found.getOrDefault(group.id(), List.of());
+            ReplicaChoice choice = ReplicaChoice.of(group, replicas, nodes, old.recovery());
+            isOutdated |=
+                    replicas.stream().anyMatch(each -> each.replica().epoch() > group.epoch());
+            choices.put(group.id(), choice);
+            note(choice.replica());
+            byPool.computeIfAbsent(group.id().pool(), _ -> new ArrayList<>())
+                    .add(reconfigured(group, choice));
+        }
+        for (Pool pool : old.pools().values()) {
+            state = state.withPool(pool, byPool.getOrDefault(pool.id(), List.of()));
+        }
+        found.forEach((group, replicas) -> {
+            if (group.pool() >= old.nextPoolId()) {
+                unknownPools.add(group.pool());
+                replicas.forEach(each -> note(each.replica()));
+            }
+        });
+    }
+
+    private void note(Survey.Replica replica) {
+        for (Survey.Layer layer : replica.layers()) {
+            chunks.computeIfAbsent(layer.volume(), _ -> new TreeMap<>())
+                    .computeIfAbsent(replica.group().pool(), _ -> new VolumeChunks())
+                    .add(replica.group(), layer);
+        }
+    }
+
+    /** The members' processes are gone, so the rule "Restart" applies when their nodes start. */
+    private PgConfig reconfigured(PgConfig group, ReplicaChoice choice) {
+        TreeMap<NodeId, Member> members = new TreeMap<>();
+        for (Found each : choice.members()) {
+            members.put(each.node(), new Member(each.node(), 0, NO_BOOT, each.replica().device()));
+        }
+        return new PgConfig(
+                group.id(),
+                epoch,
+                epoch,
+                choice.members().getFirst().node(),
+                members,
+                group.preferred(),
+                group.targets(),
+                state.index(),
+                state.index());
+    }
+
+    private void recoverVolumes(long nowMillis) {
+        for (VolumeRecord volume : old.volumes().values()) {
+            add(
+                    RecoveredVolume.of(
+                            state,
+                            volume,
+                            chunks.getOrDefault(volume.id(), new TreeMap<>()),
+                            nowMillis));
+        }
+        ProcessId owner = surveys.getFirst().node().process();
+        chunks.tailMap(new VolumeId(old.nextVolumeId()))
+                .forEach((id, ofVolume) ->
+                        RecoveredVolume.ofUnknown(state, id, ofVolume, owner).ifPresent(this::add));
+    }
+
+    private void add(RecoveredVolume recovered) {
+        VolumeRecord volume = recovered.volume();
+        state = state.withVolume(volume.atAccessEpoch(volume.accessEpoch() + GAP, state.index()));
+        recovered.holds().forEach(hold -> hold(volume.id(), hold));
+    }
+
+    private void hold(VolumeId volume, Hold hold) {
+        holds.computeIfAbsent(volume, _ -> EnumSet.noneOf(Hold.class)).add(hold);
+    }
+
+    private void holdVolumes() {
+        old.recovery()
+                .held()
+                .forEach((id, reasons) -> {
+                    if (old.volumes().containsKey(id)) {
+                        reasons.forEach(reason -> hold(id, reason));
+                    }
+                });
+        List<PgId> doubtful = choices.keySet().stream().filter(this::mayLackWrites).toList();
+        for (VolumeRecord volume : state.volumes().values()) {
+            if (doubtful.stream().anyMatch(group -> mayLieIn(volume, group))) {
+                hold(volume.id(), Hold.LOST_WRITES);
+            }
+            if (isOutdated && old.volumes().containsKey(volume.id())) {
+                holdOld(volume);
+            }
+        }
+    }
+
+    /** An empty member may have given its replica to a node that is absent, if the state is old. */
+    private boolean mayLackWrites(PgId group) {
+        ReplicaChoice choice = Objects.requireNonNull(choices.get(group));
+        return !choice.isInSync()
+                || (isOutdated
+                        && choice.replica().sequence() == 0
+                        && !absentNodes().isEmpty()
+                        && state.nodes().size() > pool(group.pool()).replicas());
+    }
+
+    private boolean mayLieIn(VolumeRecord volume, PgId group) {
+        return volume.pool() == group.pool()
+                && (!old.volumes().containsKey(volume.id())
+                        || Math.floorMod(
+                                        group.index() - volume.base(), pool(group.pool()).pgCount())
+                                < volume.chunkCountOfAll());
+    }
+
+    private Pool pool(int id) {
+        return Objects.requireNonNull(old.pools().get(id));
+    }
+
+    private void holdOld(VolumeRecord volume) {
+        hold(volume.id(), Hold.OLD_STATE);
+        if (state.imports().running().containsKey(volume.id())) {
+            // It may have completed; cancelling it then would discard the hosts' writes.
+            state = state.withImports(state.imports().ended(volume.id()));
+            hold(volume.id(), Hold.IMPORTING);
+        }
+        // It may have been restored, so its time in the trash starts again.
+        volume.traits()
+                .trashed()
+                .ifPresent(trashed -> {
+                    long left = Math.max(trashed.leftMillis(), old.settings().trash().toMillis());
+                    state =
+                            state.withVolume(
+                                    volume.with(
+                                            volume.traits()
+                                                    .with(Optional.of(trashed.withLeft(left)))));
+                });
+    }
+
+    /** Their progress refers to copies that the kept replicas may lack. */
+    private void cancelJobs(long nowMillis) {
+        JobStamp stamp = new JobStamp(surveys.getFirst().node().id(), nowMillis, false);
+        for (JobRecord job : old.jobs().open().toList()) {
+            if (job.kind() instanceof JobKind.MovePool || job.kind() instanceof JobKind.Flatten) {
+                cancelledJobs.add(job.id());
+                state =
+                        state.withJobs(
+                                state.jobs()
+                                        .with(
+                                                job.ended(
+                                                        JobRecord.State.CANCELLED,
+                                                        "the cluster was recovered",
+                                                        stamp,
+                                                        state.index())));
+            }
+        }
+    }
+
+    private void conclude() {
+        TreeMap<PgId, Recovery.Position> positions = new TreeMap<>();
+        choices.forEach((group, choice) -> positions.put(group, choice.position()));
+        long highestVolume = 0;
+        for (List<Found> replicas : found.values()) {
+            for (Found each : replicas) {
+                Survey.Replica replica = each.replica();
+                for (Survey.Layer layer : replica.layers()) {
+                    highestVolume = Math.max(highestVolume, layer.volume().value());
+                }
+                if (unknownPools.contains(replica.group().pool())) {
+                    positions.merge(
+                            replica.group(),
+                            new Recovery.Position(replica.epoch(), replica.sequence()),
+                            (a, b) ->
+                                    new Recovery.Position(
+                                            Math.max(a.epoch(), b.epoch()),
+                                            Math.max(a.sequence(), b.sequence())));
+                }
+            }
+        }
+        int nextPool = (unknownPools.isEmpty() ? old.nextPoolId() : unknownPools.last()) + POOL_GAP;
+        boolean isOpen = isOutdated || !holds.isEmpty() || old.recovery().isOpen();
+        state =
+                state.withNextIds(Math.max(old.nextVolumeId(), highestVolume) + GAP, nextPool)
+                        .withRecovery(
+                                new Recovery(
+                                        generation,
+                                        saved.backup().millis(),
+                                        epoch,
+                                        old.nextPoolId(),
+                                        nextPool,
+                                        positions,
+                                        isOpen,
+                                        holds));
+    }
+
+    /** The first state of the new generation. */
+    public ControlState state() {
+        return state;
+    }
+
+    /** Whether the cluster went on, or may have, after the state was saved. */
+    public boolean isOutdated() {
+        return isOutdated;
+    }
+
+    /** Groups of which no surveyed node has an up-to-date replica. */
+    public List<PgId> groupsWithLoss() {
+        return choices.entrySet().stream()
+                .filter(each -> !each.getValue().isInSync())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Nodes of the saved state that were not surveyed. */
+    public List<NodeId> absentNodes() {
+        return old.nodes().keySet().stream()
+                .filter(id -> surveys.stream().noneMatch(survey -> survey.node().id().equals(id)))
+                .toList();
+    }
+
+    /** Ids of pools that have replicas on the disks, and were created after the state was saved. */
+    public List<Integer> unknownPools() {
+        return List.copyOf(unknownPools);
+    }
+
+    public List<Long> cancelledJobs() {
+        return List.copyOf(cancelledJobs);
+    }
+}

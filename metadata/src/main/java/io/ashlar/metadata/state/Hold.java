@@ -1,0 +1,51 @@
+package io.ashlar.metadata.state;
+
+/** Why a recovery hides a volume from hosts until an administrator releases it. */
+public enum Hold {
+    OLD_STATE(
+            0,
+            "the state is older than the disks: if the volume or one of its snapshots was deleted"
+                    + " since, it is incomplete now, and later changes of its size and mappings are undone"),
+    NEWER_LAYERS(
+            1,
+            "it has writes in layers that the state does not know; they are included, which is"
+                    + " correct unless it was rolled back, shrunk or formatted since"),
+    GROWN(
+            2,
+            "it was enlarged since, and now ends with its last written chunk; resize it to its real size"),
+    MOVED(3, "it was moved to another pool since, and is read from there"),
+    MOVING(
+            4,
+            "it has chunks in two pools; it is read from the former, which is correct unless its"
+                    + " move had completed"),
+    IN_UNKNOWN_POOL(
+            5,
+            "it has chunks in a pool that the state does not know; if it was moved there, its"
+                    + " contents cannot be read"),
+    IMPORTING(6, "it was being imported, and the import may not have completed"),
+    UNKNOWN(
+            7,
+            "it was created since, and is rebuilt from its chunks with default settings; resize it"
+                    + " to its real size. It is unusable if it was encrypted, a clone, or had another"
+                    + " chunk size"),
+    LOST_WRITES(
+            8, "a placement group had no up-to-date replica, so parts of it may be old or zeros");
+
+    private final int bit;
+    private final String text;
+
+    Hold(int bit, String text) {
+        this.bit = bit;
+        this.text = text;
+    }
+
+    /** Its number in the control state. */
+    public int bit() {
+        return bit;
+    }
+
+    /** For people; it follows the volume's name. */
+    public String text() {
+        return text;
+    }
+}

@@ -1,0 +1,106 @@
+package io.ashlar.metadata.state;
+
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The last recovery from a lost majority (docs/protocol.md, "Generations").
+ *
+ * @param generation the time of the recovery in milliseconds since 1970, and higher than that of
+ *     any recovery before; 0 if there was none
+ * @param stateMillis when the state that it started from was saved
+ * @param epoch that it gave every placement group
+ * @param unknownPoolsFrom the first pool id that the saved state had not assigned
+ * @param unknownPoolsTo the first pool id after the recovery
+ * @param positions how far each group's log reached on the replica that was kept
+ * @param isOpen whether the disks may have data that the state does not describe; nothing is freed
+ *     then, until an administrator finishes the recovery
+ * @param held volumes that hosts do not see, with the reasons
+ */
+public record Recovery(
+        long generation,
+        long stateMillis,
+        long epoch,
+        int unknownPoolsFrom,
+        int unknownPoolsTo,
+        SortedMap<PgId, Position> positions,
+        boolean isOpen,
+        SortedMap<VolumeId, Set<Hold>> held) {
+    public static final Recovery NONE =
+            new Recovery(
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    Collections.emptySortedMap(),
+                    false,
+                    Collections.emptySortedMap());
+
+    public Recovery {
+        positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
+        held = Collections.unmodifiableSortedMap(new TreeMap<>(held));
+    }
+
+    /**
+     * The end of a group's history.
+     *
+     * @param epoch the last one at which the kept replica is known to have been a member
+     * @param sequence of its last entry
+     */
+    public record Position(long epoch, long sequence) {
+        /** Whether a replica has writes beyond this that may have been acknowledged. */
+        public boolean isBehind(Survey.Replica replica) {
+            return replica.epoch() > epoch || replica.committed() > sequence;
+        }
+    }
+
+    /** Whether a replica that comes back has writes which the recovered cluster lacks. */
+    public boolean lacksWritesOf(Survey.Replica replica) {
+        Position position = positions.get(replica.group());
+        if (position != null) {
+            return replica.epoch() < epoch && position.isBehind(replica);
+        }
+        int pool = replica.group().pool();
+        return pool >= unknownPoolsFrom && pool < unknownPoolsTo && replica.sequence() > 0;
+    }
+
+    public boolean holds(VolumeId volume) {
+        return held.containsKey(volume);
+    }
+
+    /** The held volumes that have not been deleted since. */
+    public List<VolumeRecord> heldVolumes(ControlState state) {
+        return state.volumes().values().stream()
+                .filter(volume -> holds(volume.id()) && !volume.isTrashed())
+                .toList();
+    }
+
+    public Recovery releasing(Collection<VolumeId> volumes) {
+        TreeMap<VolumeId, Set<Hold>> left = new TreeMap<>(held);
+        volumes.forEach(left::remove);
+        return with(isOpen, left);
+    }
+
+    public Recovery finished() {
+        return with(false, Collections.emptySortedMap());
+    }
+
+    private Recovery with(boolean open, SortedMap<VolumeId, Set<Hold>> volumes) {
+        return new Recovery(
+                generation,
+                stateMillis,
+                epoch,
+                unknownPoolsFrom,
+                unknownPoolsTo,
+                positions,
+                open,
+                volumes);
+    }
+}

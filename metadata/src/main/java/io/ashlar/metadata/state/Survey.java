@@ -1,0 +1,54 @@
+package io.ashlar.metadata.state;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * What a stopped node has on its disks: the input of a recovery.
+ *
+ * @param node with its addresses and working devices
+ * @param key the fingerprint of its public key; empty if it has none
+ * @param log the state at the end of its Raft log, with the term of the last entry. The last
+ *     entries may not have been committed
+ * @param backup the newest one on its data disks
+ * @param isBackupOutdated whether the node could not write the backups after that one
+ */
+public record Survey(
+        UUID cluster,
+        NodeRecord node,
+        String key,
+        Optional<StateBackup> log,
+        Optional<StateBackup> backup,
+        boolean isBackupOutdated,
+        List<Replica> replicas) {
+    public Survey {
+        replicas = List.copyOf(replicas);
+    }
+
+    /**
+     * What one device has of a placement group.
+     *
+     * @param epoch of the last entry of its log, 0 if there is none
+     * @param sequence of that entry
+     * @param isLearning whether it was catching up, so that it lacks blocks which its log names
+     */
+    public record Replica(
+            PgId group,
+            DeviceId device,
+            long epoch,
+            long sequence,
+            long committed,
+            boolean isLearning,
+            List<Layer> layers) {
+        public Replica {
+            layers = List.copyOf(layers);
+        }
+    }
+
+    /** A layer of which a replica has chunks, and the highest index among them. */
+    public record Layer(VolumeId volume, long layer, long lastChunk) {}
+}

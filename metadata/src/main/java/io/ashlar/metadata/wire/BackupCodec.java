@@ -1,0 +1,141 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.Wire;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The files of a recovery, each in a {@link Frame}.
+ *
+ * <pre>
+ * backup   millis, 8; term, 8; a snapshot without sessions, as in SnapshotCodec
+ * survey   cluster, 16; node record; key, text; log and backup, each 1 byte and a backup if that is 1;
+ *          isBackupOutdated, 1; replicas, 4; then for each:
+ *            group, 8; device, 16; epoch, 8; sequence, 8; committed, 8; isLearning, 1; layers, 4;
+ *            then for each: volume, 8; layer, 8; lastChunk, 8
+ * </pre>
+ */
+public final class BackupCodec {
+    public static final int FILE_BYTES_MAX = 1 << 30;
+
+    private static final int BODY_BYTES_MAX = FILE_BYTES_MAX - Frame.HEADER_BYTES;
+    private static final Frame BACKUP =
+            new Frame(Frame.magic("ASHB"), "backup of the control state", 1, 1, BODY_BYTES_MAX);
+    private static final Frame SURVEY =
+            new Frame(Frame.magic("ASHV"), "survey of a node", 1, 1, BODY_BYTES_MAX);
+    private static final int REPLICA_BYTES_MIN = 49;
+    private static final int LAYER_BYTES = 24;
+
+    private BackupCodec() {}
+
+    /** A snapshot in which no client has a session. */
+    public static void writeState(ByteBuf out, ControlState state) {
+        SnapshotCodec.write(
+                out,
+                new SnapshotCodec.Snapshot(
+                        state, new SessionImage(0, Collections.emptySortedMap())));
+    }
+
+    public static void write(ByteBuf out, StateBackup backup) {
+        BACKUP.write(
+                out,
+                body ->
+                        writeState(
+                                body.writeLong(backup.millis()).writeLong(backup.term()),
+                                backup.state()));
+    }
+
+    /**
+     * @throws WireFormatException for damage, and for a version that this build does not know
+     */
+    public static StateBackup readBackup(ByteBuf in) {
+        return BACKUP.read(
+                in,
+                body -> {
+                    long millis = Wire.readLong(body);
+                    long term = Wire.readLong(body);
+                    return new StateBackup(SnapshotCodec.read(body).state(), millis, term);
+                });
+    }
+
+    public static void write(ByteBuf out, Survey survey) {
+        SURVEY.write(
+                out,
+                body -> {
+                    Wire.writeUuid(body, survey.cluster());
+                    Fields.writeNodeRecord(body, survey.node());
+                    Fields.writeText(body, survey.key());
+                    for (Optional<StateBackup> backup : List.of(survey.log(), survey.backup())) {
+                        body.writeBoolean(backup.isPresent());
+                        backup.ifPresent(present -> write(body, present));
+                    }
+                    body.writeBoolean(survey.isBackupOutdated()).writeInt(survey.replicas().size());
+                    survey.replicas().forEach(replica -> write(body, replica));
+                });
+    }
+
+    private static void write(ByteBuf out, Survey.Replica replica) {
+        Fields.writePg(out, replica.group());
+        Wire.writeUuid(out, replica.device().value());
+        out.writeLong(replica.epoch()).writeLong(replica.sequence()).writeLong(replica.committed());
+        out.writeBoolean(replica.isLearning()).writeInt(replica.layers().size());
+        for (Survey.Layer layer : replica.layers()) {
+            out.writeLong(layer.volume().value())
+                    .writeLong(layer.layer())
+                    .writeLong(layer.lastChunk());
+        }
+    }
+
+    /**
+     * @throws WireFormatException for damage, and for a version that this build does not know
+     */
+    public static Survey readSurvey(ByteBuf in) {
+        return SURVEY.read(
+                in,
+                body ->
+                        new Survey(
+                                Wire.readUuid(body),
+                                Fields.readNodeRecord(body),
+                                Fields.readText(body),
+                                readOptional(body),
+                                readOptional(body),
+                                Wire.readBoolean(body),
+                                readReplicas(body)));
+    }
+
+    private static Optional<StateBackup> readOptional(ByteBuf in) {
+        return Wire.readBoolean(in) ? Optional.of(readBackup(in)) : Optional.empty();
+    }
+
+    private static List<Survey.Replica> readReplicas(ByteBuf in) {
+        List<Survey.Replica> replicas = new ArrayList<>();
+        for (int i = Wire.readCount(in, Integer.MAX_VALUE, REPLICA_BYTES_MIN); i > 0; i--) {
+            replicas.add(
+                    new Survey.Replica(
+                            Fields.readPg(in),
+                            new DeviceId(Wire.readUuid(in)),
+                            Wire.readLong(in),
+                            Wire.readLong(in),
+                            Wire.readLong(in),
+                            Wire.readBoolean(in),
+                            readLayers(in)));
+        }
+        return replicas;
+    }
+
+    private static List<Survey.Layer> readLayers(ByteBuf in) {
+        List<Survey.Layer> layers = new ArrayList<>();
+        for (int i = Wire.readCount(in, Integer.MAX_VALUE, LAYER_BYTES); i > 0; i--) {
+            layers.add(
+                    new Survey.Layer(Fields.readVolume(in), Wire.readLong(in), Wire.readLong(in)));
+        }
+        return layers;
+    }
+}

@@ -1,0 +1,313 @@
+package io.ashlar.metadata.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Hold;
+import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.state.Survey.Layer;
+import io.ashlar.metadata.state.Survey.Replica;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.wire.BackupCodec;
+import io.ashlar.metadata.wire.SnapshotCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** A saved state never outranks what the disks show. Chunk 1 of the volume is in group 0. */
+class RecoveryPlanTest {
+    private static final long NOW = 1_800_000_000_000L;
+    private static final PgId GROUP = new PgId(1, 0);
+
+    private final Fixture cluster = Fixture.withPool();
+    private final VolumeId db = new VolumeId(cluster.applied(cluster.volume("db", 0)));
+    private final long epoch = cluster.group().epoch();
+
+    private static Replica replica(
+            int node, PgId group, long epoch, long sequence, Layer... layers) {
+        return new Replica(
+                group,
+                Fixture.device(node, group.index() % 2),
+                epoch,
+                sequence,
+                sequence - 1,
+                false,
+                List.of(layers));
+    }
+
+    private static Replica learner(int node, long epoch, long sequence) {
+        return new Replica(
+                GROUP, Fixture.device(node, 0), epoch, sequence, sequence - 1, true, List.of());
+    }
+
+    private static Survey survey(int node, Replica... replicas) {
+        return new Survey(
+                Fixture.CLUSTER,
+                Fixture.node(node, 0, "host" + node, 2),
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                List.of(replicas));
+    }
+
+    private RecoveryPlan plan(Survey... surveys) {
+        return plan(cluster.state(), false, surveys);
+    }
+
+    private static RecoveryPlan plan(ControlState state, boolean mayBeOld, Survey... surveys) {
+        var plan =
+                new RecoveryPlan(
+                        new SavedState(new StateBackup(state, 1000, 1), "a test", mayBeOld),
+                        List.of(surveys),
+                        NOW);
+        ByteBuf bytes = Unpooled.buffer();
+        BackupCodec.writeState(bytes, plan.state());
+        assertThat(SnapshotCodec.read(bytes).state()).isEqualTo(plan.state());
+        return plan;
+    }
+
+    private static Set<NodeId> members(RecoveryPlan plan) {
+        return plan.state().placementGroups().get(GROUP).members().keySet();
+    }
+
+    private static Set<Hold> holds(RecoveryPlan plan, VolumeId volume) {
+        return plan.state().recovery().held().getOrDefault(volume, Set.of());
+    }
+
+    @Test
+    void aCurrentStateHoldsNothingAndReusesNoId() {
+        ControlState old = cluster.state();
+        RecoveryPlan plan = plan(survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1))));
+        ControlState state = plan.state();
+
+        assertThat(state.recovery().isOpen()).isFalse();
+        assertThat(state.recovery().held()).isEmpty();
+        assertThat(members(plan)).isEqualTo(Fixture.nodes(1));
+        assertThat(plan.absentNodes()).containsExactlyElementsOf(Fixture.nodes(2, 3));
+        assertThat(state.nextVolumeId()).isGreaterThan(old.nextVolumeId() + 1000);
+        assertThat(state.nextPoolId()).isGreaterThan(old.nextPoolId() + 1000);
+        assertThat(state.volumes().get(db).layer()).isGreaterThan(1000);
+        assertThat(state.volumes().get(db).accessEpoch()).isGreaterThan(1000);
+        assertThat(state.volumes().get(db).layers().since()).isEqualTo(1);
+        assertThat(state.placementGroups().values()).allMatch(group -> group.epoch() >= NOW);
+    }
+
+    @Test
+    void aSurvivorCanBecomePrimary() {
+        ControlState state = plan(survey(2, replica(2, GROUP, epoch, 9))).state();
+        long index = state.index();
+        state =
+                ControlStateMachine.apply(
+                                state,
+                                ++index,
+                                new Command.ReturnNode(Fixture.node(2, 99, "host2", 2)))
+                        .state();
+        Command lead =
+                Fixture.reconfigure(
+                        state.recovery().epoch(), Fixture.process(2, 99), new Change.Lead());
+        state = ControlStateMachine.apply(state, ++index, lead).state();
+        assertThat(state.placementGroups().get(GROUP).isPrimary(Fixture.process(2, 99))).isTrue();
+    }
+
+    @Test
+    void theUncommittedEntriesOfADeposedPrimaryDoNotCount() {
+        Replica deposed = new Replica(GROUP, Fixture.device(1, 0), epoch, 30, 10, false, List.of());
+        RecoveryPlan plan = plan(survey(1, deposed), survey(2, replica(2, GROUP, epoch + 2, 20)));
+        assertThat(members(plan)).isEqualTo(Fixture.nodes(2));
+        assertThat(plan.groupsWithLoss()).isEmpty();
+    }
+
+    @Test
+    void aStaleMemberGivesWayToANodeThatJoinedLater() {
+        RecoveryPlan plan =
+                plan(
+                        survey(1, replica(1, GROUP, epoch, 10)),
+                        survey(2, replica(2, GROUP, epoch + 2, 20)),
+                        survey(4, replica(4, GROUP, epoch + 2, 20)));
+        assertThat(members(plan)).isEqualTo(Fixture.nodes(2, 4));
+        assertThat(plan.groupsWithLoss()).isEmpty();
+        assertThat(plan.state().nodes()).containsKey(new NodeId(4));
+        // The other groups are empty here, and may have moved to node 3 since.
+        assertThat(holds(plan, db)).containsExactly(Hold.OLD_STATE, Hold.LOST_WRITES);
+    }
+
+    @Test
+    void aRemovedMemberIsNotUpToDate() {
+        cluster.applied(
+                Fixture.reconfigure(
+                        epoch, Fixture.process(1, 10), new Change.Remove(Fixture.nodes(3))));
+        RecoveryPlan plan = plan(survey(3, replica(3, GROUP, epoch, 10)));
+        assertThat(plan.groupsWithLoss()).containsExactly(GROUP);
+        assertThat(members(plan)).isEqualTo(Fixture.nodes(3));
+        assertThat(holds(plan, db)).containsExactly(Hold.LOST_WRITES);
+    }
+
+    @Test
+    void aLearnerShowsThatAMemberIsStaleAndIsNoMemberItself() {
+        RecoveryPlan plan =
+                plan(survey(1, replica(1, GROUP, epoch, 10)), survey(2, learner(2, epoch + 3, 50)));
+        assertThat(plan.groupsWithLoss()).containsExactly(GROUP);
+        assertThat(members(plan)).isEqualTo(Fixture.nodes(1));
+        assertThat(plan(survey(2, learner(2, epoch, 50))).groupsWithLoss()).containsExactly(GROUP);
+    }
+
+    @Test
+    void aMemberWithoutItsDiskIsNotAnEmptyReplica() {
+        Survey survey = survey(1);
+        Survey otherDisks =
+                new Survey(
+                        survey.cluster(),
+                        survey.node().withDevices(Fixture.devices(9, 1)),
+                        "",
+                        survey.log(),
+                        survey.backup(),
+                        false,
+                        List.of());
+        assertThat(plan(otherDisks).groupsWithLoss()).hasSize(4);
+    }
+
+    @Test
+    void aReturningReplicaIsNewerOnlyIfItMayHaveAcknowledgedMore() {
+        RecoveryPlan plan = plan(survey(1, replica(1, GROUP, epoch, 10)));
+        Recovery recovery = plan.state().recovery();
+        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch, 11)))
+                .as("a write in flight")
+                .isFalse();
+        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch, 12))).isTrue();
+        assertThat(recovery.lacksWritesOf(replica(2, GROUP, epoch + 1, 11))).isTrue();
+        assertThat(recovery.lacksWritesOf(replica(2, GROUP, recovery.epoch() + 1, 99)))
+                .as("of this generation")
+                .isFalse();
+        assertThat(recovery.lacksWritesOf(replica(2, new PgId(2, 0), 1, 1)))
+                .as("of an unknown pool")
+                .isTrue();
+        assertThat(recovery.lacksWritesOf(replica(2, new PgId(plan.state().nextPoolId(), 0), 1, 1)))
+                .isFalse();
+
+        // A second recovery does not hide it, however far the log has grown since.
+        RecoveryPlan second =
+                plan(
+                        plan.state(),
+                        false,
+                        survey(1, replica(1, GROUP, recovery.epoch(), 99)),
+                        survey(2, replica(2, GROUP, epoch + 1, 11)));
+        assertThat(second.groupsWithLoss()).containsExactly(GROUP);
+        assertThat(second.state().recovery().generation()).isGreaterThan(recovery.generation());
+    }
+
+    @Test
+    void unknownLayersAreReadAndNeverWrittenAgain() {
+        RecoveryPlan plan =
+                plan(
+                        survey(
+                                1,
+                                replica(
+                                        1,
+                                        GROUP,
+                                        epoch,
+                                        9,
+                                        new Layer(db, 1, 1),
+                                        new Layer(db, 4, 301))));
+        VolumeRecord volume = plan.state().volumes().get(db);
+        assertThat(volume.layers().beneath(db))
+                .anyMatch(span -> span.contains(new ChunkId(db, 4, 301)) && span.isWhole());
+        assertThat(volume.layers().snapshots()).containsOnlyKeys(1L, 4L);
+        assertThat(volume.chunkCount()).isEqualTo(302);
+        assertThat(holds(plan, db)).containsExactly(Hold.OLD_STATE, Hold.NEWER_LAYERS, Hold.GROWN);
+        assertThat(plan.state().recovery().isOpen()).isTrue();
+    }
+
+    @Test
+    void chunksOfUnknownVolumesAndPoolsAreKept() {
+        VolumeId unknown = new VolumeId(7);
+        VolumeId inUnknownPool = new VolumeId(3_000_000);
+        RecoveryPlan plan =
+                plan(
+                        survey(
+                                1,
+                                replica(1, GROUP, epoch, 9, new Layer(unknown, 1, 6)),
+                                replica(
+                                        1,
+                                        new PgId(2000, 0),
+                                        1,
+                                        1,
+                                        new Layer(inUnknownPool, 1, 0))));
+        ControlState state = plan.state();
+        VolumeRecord volume = state.volumes().get(unknown);
+        assertThat(volume.name()).isEqualTo("recovered-7");
+        assertThat(volume.placementGroup(6, state.pools().get(1))).isEqualTo(GROUP);
+        assertThat(volume.chunkCount()).isEqualTo(7);
+        assertThat(holds(plan, unknown)).containsExactly(Hold.UNKNOWN);
+        assertThat(plan.unknownPools()).containsExactly(2000);
+        assertThat(state.nextPoolId()).isGreaterThan(2000);
+        assertThat(state.nextVolumeId()).isGreaterThan(inUnknownPool.value());
+    }
+
+    @Test
+    void aVolumeIsFollowedToAnotherPoolOnlyIfItsFormerOneIsEmpty() {
+        Placement group = new Placement(new NodeId(1), Fixture.nodes(1, 2, 3));
+        cluster.applied(new Command.CreatePool("other", 3, 2, List.of(group, group)));
+        PgId there = new PgId(2, 1);
+        Replica arrived = replica(1, there, epoch, 5, new Layer(db, 1, 4));
+
+        RecoveryPlan moved = plan(survey(1, arrived));
+        assertThat(holds(moved, db)).contains(Hold.MOVED);
+        assertThat(moved.state().volumes().get(db).placementGroup(4, moved.state().pools().get(2)))
+                .isEqualTo(there);
+
+        RecoveryPlan moving =
+                plan(survey(1, arrived, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1))));
+        assertThat(holds(moving, db)).contains(Hold.MOVING);
+        assertThat(moving.state().volumes().get(db).pool()).isEqualTo(1);
+    }
+
+    @Test
+    void aRecoveryIsFinishedOnlyWhenNothingIsHeld() {
+        ControlState state = plan(cluster.state(), true, survey(1)).state();
+        long index = state.index();
+        assertThat(state.recovery().holds(db)).isTrue();
+        assertThat(
+                        ControlStateMachine.apply(state, ++index, new Command.FinishRecovery())
+                                .outcome())
+                .isInstanceOf(Outcome.Rejected.class);
+        state =
+                ControlStateMachine.apply(state, ++index, new Command.ReleaseVolumes(List.of(db)))
+                        .state();
+        assertThat(state.recovery().isOpen()).isTrue();
+        state = ControlStateMachine.apply(state, ++index, new Command.FinishRecovery()).state();
+        assertThat(state.recovery().isOpen()).isFalse();
+    }
+
+    @Test
+    void theLogOfADeposedLeaderDoesNotOutrankALaterBackup() {
+        ControlState committed = cluster.state();
+        cluster.applied(cluster.volume("uncommitted", 1));
+        Survey node = survey(1);
+        Optional<StateBackup> log = Optional.of(new StateBackup(cluster.state(), 0, 4));
+        for (long term : new long[] {4, 5}) {
+            Optional<StateBackup> backup = Optional.of(new StateBackup(committed, 0, term));
+            Survey both =
+                    new Survey(node.cluster(), node.node(), "", log, backup, false, List.of());
+            SavedState saved = SavedState.newest(List.of(both), backup).orElseThrow();
+            assertThat(saved.origin())
+                    .isEqualTo(term == 4 ? "the Raft log of node 1" : "a backup on node 1");
+            assertThat(saved.mayBeOld()).isFalse();
+        }
+    }
+}
