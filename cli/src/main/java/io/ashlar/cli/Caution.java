@@ -47,7 +47,7 @@ public final class Caution {
     }
 
     /** Whether anybody is told what would be done: it need not be found out else. */
-    boolean isTold() {
+    public boolean isTold() {
         return dryRun || !yes;
     }
 

@@ -49,6 +49,7 @@ public final class Main implements Runnable {
                             Map.entry("host", HostCommand.class),
                             Map.entry("host-group", HostGroupCommand.class),
                             Map.entry("key", KeyCommand.class),
+                            Map.entry("recovery", RecoveryCommand.class),
                             Map.entry("token", TokenCommand.class),
                             Map.entry("login", LoginCommand.class),
                             Map.entry("logout", LoginCommand.Logout.class),

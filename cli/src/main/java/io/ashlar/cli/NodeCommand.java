@@ -5,6 +5,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.cli.setup.EnrollCommand;
 import io.ashlar.cli.setup.JoinCommand;
+import io.ashlar.cli.setup.RejoinCommand;
 import io.ashlar.cli.setup.RunCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,12 @@ import tools.jackson.databind.JsonNode;
 @Command(
         name = "node",
         description = "Set up, run, list, drain, replace and remove nodes.",
-        subcommands = {JoinCommand.class, EnrollCommand.class, RunCommand.class})
+        subcommands = {
+            JoinCommand.class,
+            RejoinCommand.class,
+            EnrollCommand.class,
+            RunCommand.class
+        })
 final class NodeCommand {
     @Command(
             name = "token",

@@ -93,6 +93,8 @@ class ContractTest {
             answer = "{\"bytes\": 8192, \"imported\": 4096, \"mappings\": []}";
         } else if (path.matches("/v1/volumes/[^/]+")) {
             answer = "{\"mappings\": []}";
+        } else if (path.equals("/v1/recovery/backup")) {
+            answer = "{\"contents\": \"\", \"current\": true}";
         } else if (path.equals("/v1/paths")) {
             answer = "{\"paths\": [], \"silent\": []}";
         } else if (path.endsWith("/extents")) {
@@ -162,10 +164,11 @@ class ContractTest {
 
     static Stream<String> examples() {
         return Examples.all().stream()
-                // These act on this machine; SetupTest, PackageIT and SecureClusterIT run them.
+                // These act on this machine; SetupTest, PackageIT, SecureClusterIT and RecoveryIT
+                // run them.
                 .filter(line ->
                         !line.matches(
-                                "ashlar (dev|key create|log(in|out)|cluster (init|secure)|node (join|enroll|run)).*"));
+                                "ashlar (dev|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */
@@ -174,8 +177,8 @@ class ContractTest {
     void examplesDoWhatTheContractSays(String example) throws IOException {
         List<String> words = new ArrayList<>(Arrays.asList(example.split(" +#")[0].split(" ")));
         words.removeFirst();
-        words.replaceAll(
-                word -> word.matches(".*\\.(img|ash)") ? files.resolve(word).toString() : word);
+        words.replaceAll(word ->
+                word.matches(".*\\.(img|ash|backup)") ? files.resolve(word).toString() : word);
         if (example.matches("ashlar volume import [^-].*")) {
             writeContents(Path.of(words.get(2)));
         }

@@ -37,7 +37,7 @@ public final class InitCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    @Mixin private SetupOptions options = new SetupOptions();
+    @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 
     @Option(
             names = "--voters",

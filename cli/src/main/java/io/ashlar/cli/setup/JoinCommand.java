@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ashlar node join}. */
@@ -40,20 +40,9 @@ public final class JoinCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    @Mixin private SetupOptions options = new SetupOptions();
+    @Mixin private SetupOptions.OfNewNode options = new SetupOptions.OfNewNode();
 
-    @Option(
-            names = "--token",
-            paramLabel = "TOKEN",
-            description = "From 'ashlar node token'; '-' reads standard input.")
-    private @Nullable String token;
-
-    @Option(
-            names = "--from",
-            paramLabel = "DIRECTORY",
-            description =
-                    "For an open cluster: a copy of another node's /etc/ashlar. Delete it afterwards.")
-    private @Nullable Path from;
+    @Mixin private JoinSource source = new JoinSource();
 
     @Option(
             names = "--node",
@@ -64,23 +53,28 @@ public final class JoinCommand implements Runnable {
     @Override
     public void run() {
         IdChoice choice =
-                new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), wantedId);
-        if (token != null && from == null) {
-            joinSecure(new NodeSetup(options, spec.commandLine()), choice, new Enrollment(token));
-        } else if (from != null && token == null) {
-            joinOpen(new NodeSetup(options, spec.commandLine()), choice, from);
+                new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), wantedId, false);
+        source.check(spec.commandLine());
+        join(new NodeSetup(options, spec.commandLine()), options, source, choice);
+    }
+
+    static void join(NodeSetup setup, SetupOptions options, JoinSource source, IdChoice choice) {
+        if (source.token != null) {
+            joinSecure(setup, options, choice, new Enrollment(source.token));
         } else {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "give --token, from 'ashlar node token'; or --from, for an open cluster");
+            joinOpen(setup, choice, Objects.requireNonNull(source.from));
         }
     }
 
     /** The token is used up only after this machine has passed the checks. */
-    private void joinSecure(NodeSetup setup, IdChoice choice, Enrollment enrollment) {
+    private static void joinSecure(
+            NodeSetup setup, SetupOptions options, IdChoice choice, Enrollment enrollment) {
         NodeSetup.Membership membership = choice.membership(supported(enrollment.outline()));
         // An id that was chosen on purpose may have the key of an attempt that failed.
-        boolean mayReplace = wantedId != null || membership.voters().containsKey(membership.node());
+        boolean mayReplace =
+                choice.isRejoin()
+                        || choice.wantedId() != null
+                        || membership.voters().containsKey(membership.node());
         setup.run(
                 membership,
                 true,
@@ -99,7 +93,7 @@ public final class JoinCommand implements Runnable {
                 });
     }
 
-    private void joinOpen(NodeSetup setup, IdChoice choice, Path copy) {
+    private static void joinOpen(NodeSetup setup, IdChoice choice, Path copy) {
         Path file = Files.isDirectory(copy) ? copy.resolve(NodeFile.NAME) : copy;
         NodeFile other = NodeFile.read(file);
         if (other.isSecure()) {
@@ -145,12 +139,13 @@ public final class JoinCommand implements Runnable {
     }
 
     /** A first voter needs no running node. */
-    private JoinOutline outline(NodeFile other, IdChoice choice) {
+    private static JoinOutline outline(NodeFile other, IdChoice choice) {
         List<RaftMember> voters =
                 other.voters().entrySet().stream()
                         .map(voter -> new RaftMember(voter.getKey(), voter.getValue(), true))
                         .toList();
-        Optional<ClusterSchemas.Status> status = status(other, choice.firstVoter(voters).isEmpty());
+        Optional<ClusterSchemas.Status> status =
+                status(other, choice.isRejoin() || choice.firstVoter(voters).isEmpty());
         List<RaftMember> nodes =
                 status.stream()
                         .flatMap(cluster -> cluster.nodes().stream())
@@ -171,7 +166,7 @@ public final class JoinCommand implements Runnable {
     }
 
     /** Empty if no node answers, and that is acceptable. */
-    private Optional<ClusterSchemas.Status> status(NodeFile other, boolean isRequired) {
+    private static Optional<ClusterSchemas.Status> status(NodeFile other, boolean isRequired) {
         Set<String> urls = new LinkedHashSet<>(List.of(other.api()));
         String port = other.api().substring(other.api().lastIndexOf(':'));
         other.voters().values().forEach(raft -> urls.add(raft.replaceFirst(":[0-9]+$", port)));

@@ -40,10 +40,34 @@ public final class NodeJvm {
     }
 
     /** The command line that checks whether a new node could start with this configuration. */
-    static List<String> check(Path configuration) {
+    static List<String> check(Path configuration, boolean isRejoin) {
         List<String> options =
                 List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData");
-        return java(options, "io.ashlar.node.startup.NewNodeCheck", configuration.toString());
+        List<String> line =
+                java(options, "io.ashlar.node.startup.NewNodeCheck", configuration.toString());
+        if (isRejoin) {
+            line.add("rejoin");
+        }
+        return line;
+    }
+
+    /** The command line that surveys or recovers a stopped node. */
+    static List<String> recovery(Path configuration, Path temporary, List<String> arguments) {
+        List<String> options =
+                List.of(
+                        "-XX:MaxRAMPercentage=50",
+                        "-XX:+UseSerialGC",
+                        "-XX:-UsePerfData",
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow");
+        List<String> line =
+                java(
+                        options,
+                        "io.ashlar.node.startup.RecoveryMain",
+                        configuration.toString(),
+                        temporary.toString());
+        line.addAll(arguments);
+        return line;
     }
 
     private static List<String> java(List<String> options, String... mainAndArguments) {

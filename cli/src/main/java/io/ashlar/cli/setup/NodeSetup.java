@@ -46,6 +46,12 @@ final class NodeSetup {
         Optional<TlsFiles> writeTo(Path keyFile) throws IOException;
     }
 
+    /** Tells a node that it is to rejoin. */
+    interface RejoinMarker {
+        void writeTo(Path metadataDirectory) throws IOException;
+    }
+
+    private final Optional<RejoinMarker> rejoin;
     private final SetupOptions options;
     private final Path configuration;
     private final Path metadata;
@@ -55,6 +61,12 @@ final class NodeSetup {
 
     /** Refuses a machine that has a node already. */
     NodeSetup(SetupOptions options, CommandLine command) {
+        this(options, command, Optional.empty());
+    }
+
+    /** With a marker, the node is in its cluster already, and may have its disks. */
+    NodeSetup(SetupOptions options, CommandLine command, Optional<RejoinMarker> rejoin) {
+        this.rejoin = rejoin;
         this.options = options;
         this.configuration = absolute(options.configuration);
         this.metadata = absolute(options.metadataDirectory);
@@ -147,7 +159,9 @@ final class NodeSetup {
         try {
             Files.writeString(draft, text);
             Process check =
-                    new ProcessBuilder(NodeJvm.check(draft)).redirectErrorStream(true).start();
+                    new ProcessBuilder(NodeJvm.check(draft, rejoin.isPresent()))
+                            .redirectErrorStream(true)
+                            .start();
             String findings =
                     new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                             .replace(draft + ": ", "");
@@ -174,13 +188,16 @@ final class NodeSetup {
         Files.createDirectories(metadata);
         Path keyFile = configuration.resolveSibling(KEY_FILE);
         Optional<TlsFiles> tls = keys.writeTo(keyFile);
-        if (membership.voters.containsKey(membership.node)) {
+        if (rejoin.isPresent()) {
+            rejoin.get().writeTo(metadata);
+        } else if (membership.voters.containsKey(membership.node)) {
             DurableFile.write(metadata.resolve(BOOTSTRAP_MARKER), new byte[0], DurableFile.PUBLIC);
         }
-        boolean isService =
-                configuration.equals(Path.of(NodeFile.DEFAULT_PATH)) && Files.exists(UNIT);
-        if (isService) {
+        if (isService(configuration)) {
             prepareService(keyFile);
+        }
+        if (rejoin.isPresent()) {
+            FileOwners.followMetadataDirectory(metadata, disks);
         }
         if (tls.isPresent()) {
             tls.get()
@@ -192,25 +209,33 @@ final class NodeSetup {
         out.printf(
                 "wrote %s: node %s of cluster %s%n",
                 configuration, membership.node, membership.cluster);
-        out.printf(
-                "Start the node:%n  %s%n",
-                isService
-                        ? "systemctl daemon-reload && systemctl enable --now ashlar"
-                        : "ashlar node run --config " + configuration);
+        out.printf("Start the node:%n  %s%n", startCommand(configuration));
     }
 
-    /** Gives the package's user its files, and has the unit wait for the disks. */
-    private void prepareService(Path keyFile) throws IOException {
-        UserPrincipal user;
+    static boolean isService(Path configuration) {
+        return configuration.equals(Path.of(NodeFile.DEFAULT_PATH)) && Files.exists(UNIT);
+    }
+
+    static String startCommand(Path configuration) {
+        return isService(configuration)
+                ? "systemctl daemon-reload && systemctl enable --now ashlar"
+                : "ashlar node run --config " + configuration;
+    }
+
+    static UserPrincipal serviceUser() throws IOException {
         try {
-            user =
-                    UNIT.getFileSystem()
-                            .getUserPrincipalLookupService()
-                            .lookupPrincipalByName(SERVICE_USER);
+            return UNIT.getFileSystem()
+                    .getUserPrincipalLookupService()
+                    .lookupPrincipalByName(SERVICE_USER);
         } catch (UserPrincipalNotFoundException e) {
             throw CliException.failed(
                     "there is no user " + SERVICE_USER + "; reinstall the package");
         }
+    }
+
+    /** Gives the package's user its files, and has the unit wait for the disks. */
+    private void prepareService(Path keyFile) throws IOException {
+        UserPrincipal user = serviceUser();
         List<Path> directories = new ArrayList<>(disks);
         directories.add(metadata);
         StringBuilder mounts = new StringBuilder("[Unit]\n");

@@ -11,8 +11,10 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What {@code cluster init} and {@code node join} are told about this machine. */
-final class SetupOptions {
+/**
+ * What {@code cluster init}, {@code node join} and {@code node rejoin} are told about this machine.
+ */
+abstract sealed class SetupOptions {
     static final int RAFT_PORT = 7462;
     static final int API_PORT = 7480;
 
@@ -29,13 +31,51 @@ final class SetupOptions {
         }
     }
 
-    @Option(
-            names = "--address",
-            paramLabel = "IP",
-            required = true,
-            converter = IpAddress.class,
-            description = "This machine's address for other nodes and for the API.")
+    /** A new node needs an address and disks. */
+    static final class OfNewNode extends SetupOptions {
+        @Option(
+                names = "--address",
+                paramLabel = "IP",
+                required = true,
+                converter = IpAddress.class,
+                description = "This machine's address for other nodes and for the API.")
+        void setAddress(InetAddress own) {
+            address = own;
+        }
+
+        @Option(
+                names = "--data",
+                paramLabel = "DIRECTORY",
+                required = true,
+                description = "The mount point of an empty data disk; repeat it for each disk.")
+        void setData(List<Path> directories) {
+            dataDirectories = directories;
+        }
+    }
+
+    /** A node that rejoins needs them only if it has lost its configuration. */
+    static final class OfFormerNode extends SetupOptions {
+        @Option(
+                names = "--address",
+                paramLabel = "IP",
+                converter = IpAddress.class,
+                description = "A reinstalled machine's address for other nodes and for the API.")
+        void setAddress(InetAddress own) {
+            address = own;
+        }
+
+        @Option(
+                names = "--data",
+                paramLabel = "DIRECTORY",
+                description =
+                        "The mount point of a data disk, its former one or an empty one; repeat it for each disk.")
+        void setData(List<Path> directories) {
+            dataDirectories = directories;
+        }
+    }
+
     InetAddress address = InetAddress.getLoopbackAddress();
+    List<Path> dataDirectories = new ArrayList<>();
 
     @Option(
             names = "--host-address",
@@ -44,13 +84,6 @@ final class SetupOptions {
             description =
                     "Its address for iSCSI and NVMe/TCP; repeat it for each fabric, up to 8 times. Default: the same as --address.")
     List<InetAddress> hostAddresses = new ArrayList<>();
-
-    @Option(
-            names = "--data",
-            paramLabel = "DIRECTORY",
-            required = true,
-            description = "The mount point of an empty data disk; repeat it for each disk.")
-    List<Path> dataDirectories = new ArrayList<>();
 
     @Option(
             names = "--metadata",

@@ -4,6 +4,7 @@ import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.RecoverySchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.RandomSource;
@@ -317,6 +318,7 @@ public final class AdminApi {
         addAccess(
                 new TokenHandlers(control, security),
                 new JoinHandlers(control, local, security, joinTokens));
+        addRecovery(new RecoveryHandlers(control, local));
         addHostGroups(new HostGroupHandlers(control));
         addTraits(volumes, new TrashHandlers(control, volumes));
 
@@ -381,6 +383,18 @@ public final class AdminApi {
                         joins.createToken(r.body(AccessSchemas.CreateJoinToken.class), r.caller()));
         get("/v1/join", (r, p) -> ApiResponse.ok(joins.outline(r.caller())));
         addData("POST", "/v1/join", (r, p) -> joins.join(r));
+    }
+
+    private void addRecovery(RecoveryHandlers recovery) {
+        get("/v1/recovery", (r, p) -> ApiResponse.ok(recovery.show()));
+        get("/v1/recovery/backup", (r, p) -> recovery.backup());
+        add(
+                "POST",
+                "/v1/recovery/release",
+                (r, p) ->
+                        ApiResponse.ok(
+                                recovery.release(r.body(RecoverySchemas.ReleaseVolumes.class))));
+        add("POST", "/v1/recovery/finish", (r, p) -> ApiResponse.ok(recovery.finish()));
     }
 
     private void addHostGroups(HostGroupHandlers groups) {

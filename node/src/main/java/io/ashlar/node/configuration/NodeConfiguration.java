@@ -1,8 +1,11 @@
 package io.ashlar.node.configuration;
 
+import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.QueuePolicy;
+import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.NodeRecord;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,6 +62,16 @@ public record NodeConfiguration(
         dataDirectories = List.copyOf(dataDirectories);
     }
 
+    /** For the device in one of its data directories. */
+    public DeviceConfig device(Path path, Clock clock) {
+        return DeviceConfig.of(path, cluster, node, clock)
+                .withNativeDirectory(metadataDirectory.resolve("native"))
+                .withCapacityBytes(limits.deviceBytes())
+                .withReserveBytes(limits.deviceReserveBytes())
+                .withQueue(deviceQueue)
+                .withMemory(limits.memtableBytes(), limits.blockCacheBytes());
+    }
+
     /**
      * Where the node listens.
      *
@@ -74,6 +87,21 @@ public record NodeConfiguration(
             Optional<Nvme> nvme) {
         public Addresses {
             iscsi = List.copyOf(iscsi);
+        }
+
+        /** As the control state has them. */
+        public NodeRecord.Addresses advertised() {
+            return new NodeRecord.Addresses(
+                    texts(iscsi),
+                    data.toString(),
+                    liveness.toString(),
+                    raft.toString(),
+                    api.toString(),
+                    nvme.map(portals -> texts(portals.queues())).orElse(List.of()));
+        }
+
+        private static List<String> texts(List<HostPort> portals) {
+            return portals.stream().map(HostPort::toString).toList();
         }
 
         /** All of them by their keys below {@code addresses}, such as {@code iscsi[1]}. */

@@ -119,8 +119,7 @@ final class StateFile {
                 file
                         + " is damaged: "
                         + how
-                        + "; restore it from a backup, or remove the node from the cluster and"
-                        + " add it again with empty directories");
+                        + "; restore it from a backup, or empty the metadata directory and run 'ashlar node rejoin'");
     }
 
     private static String checksum(String text) {

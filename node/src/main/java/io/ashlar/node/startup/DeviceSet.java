@@ -168,14 +168,7 @@ final class DeviceSet implements AutoCloseable {
     }
 
     private DeviceConfig config(Path path) {
-        NodeConfiguration.Limits limits = configuration.limits();
-        return DeviceConfig.of(path, configuration.cluster(), configuration.node(), clock)
-                .withNativeDirectory(configuration.metadataDirectory().resolve("native"))
-                .withCapacityBytes(limits.deviceBytes())
-                .withReserveBytes(limits.deviceReserveBytes())
-                .withOpenFilesMax(indexFiles)
-                .withQueue(configuration.deviceQueue())
-                .withMemory(limits.memtableBytes(), limits.blockCacheBytes());
+        return configuration.device(path, clock).withOpenFilesMax(indexFiles);
     }
 
     private static void delete(Path file) {

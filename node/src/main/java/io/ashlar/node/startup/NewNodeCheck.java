@@ -1,5 +1,8 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.ConfigurationFile;
@@ -17,7 +20,8 @@ import java.util.stream.Stream;
 /**
  * Checks whether a new node could start with a configuration, and writes nothing. {@code ashlar
  * cluster init} and {@code ashlar node join} run it. Prints a warning per line, or the first
- * problem and exits with a code other than 0.
+ * problem and exits with a code other than 0. With a second argument the node rejoins, and may have
+ * its former directories.
  */
 public final class NewNodeCheck {
     private NewNodeCheck() {}
@@ -26,7 +30,8 @@ public final class NewNodeCheck {
         Locale.setDefault(Locale.ROOT);
         Logging.silence();
         try {
-            check(ConfigurationFile.read(Path.of(arguments[0]))).forEach(System.out::println);
+            check(ConfigurationFile.read(Path.of(arguments[0])), arguments.length > 1)
+                    .forEach(System.out::println);
         } catch (OperatorException e) {
             System.out.println(e.getMessage());
             System.exit(e.exitCode());
@@ -34,11 +39,11 @@ public final class NewNodeCheck {
     }
 
     /** Returns warnings. */
-    private static List<String> check(NodeConfiguration configuration) {
+    private static List<String> check(NodeConfiguration configuration, boolean isRejoin) {
         DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
         Path metadata = configuration.metadataDirectory();
-        if (Files.exists(metadata.resolve("identity"))) {
+        if (!isRejoin && Files.exists(metadata.resolve("identity"))) {
             throw OperatorException.start(
                     metadata
                             + " holds the state of a node; restore that node's configuration, or"
@@ -49,9 +54,11 @@ public final class NewNodeCheck {
         try {
             fileSystems.put(Files.getAttribute(Path.of("/"), "unix:dev"), Path.of("/"));
             for (Path data : configuration.dataDirectories()) {
-                checkEmpty(data);
-                long reserve = configuration.limits().deviceReserveBytes();
-                Preflight.space(configuration, "dataDirectories", data, reserve);
+                if (!isRejoin || !holdsOwnDevice(configuration, data)) {
+                    checkEmpty(data);
+                    long reserve = configuration.limits().deviceReserveBytes();
+                    Preflight.space(configuration, "dataDirectories", data, reserve);
+                }
                 Path other = fileSystems.putIfAbsent(Files.getAttribute(data, "unix:dev"), data);
                 if (other != null) {
                     warnings.add(
@@ -68,10 +75,24 @@ public final class NewNodeCheck {
         return warnings;
     }
 
+    private static boolean holdsOwnDevice(NodeConfiguration configuration, Path data) {
+        try {
+            boolean isUsed = RocksChunkDevice.identify(data).isPresent();
+            if (isUsed) {
+                RocksChunkDevice.check(configuration.device(data, new BootTimeClock()));
+            }
+            return isUsed;
+        } catch (DeviceException e) {
+            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private static void checkEmpty(Path data) throws IOException {
         try (Stream<Path> files = Files.list(data)) {
             if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
-                throw OperatorException.start(data + " is not empty; a new node needs empty disks");
+                throw OperatorException.start(
+                        data
+                                + " is not empty; a new node needs empty disks, and a reinstalled one 'ashlar node rejoin'");
             }
         }
     }

@@ -17,6 +17,7 @@ import io.ashlar.iscsi.IscsiTargetConfig;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.MetadataServer;
+import io.ashlar.metadata.engine.Generation;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.healing.ControlLoop;
 import io.ashlar.metadata.healing.HealingRules;
@@ -42,6 +43,9 @@ import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.node.recovery.ControlPlaneStart;
+import io.ashlar.node.recovery.MetadataFiles;
+import io.ashlar.node.recovery.StateBackups;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.nvme.NvmeTargetConfig;
 import io.ashlar.replication.PgRules;
@@ -173,14 +177,27 @@ public final class NodeAssembly implements AutoCloseable {
         KeyRing keys = opened("keys", KeyRing.open(configuration.keyFile()));
         Optional<NodeSecurity> security =
                 NodeSecurity.open(configuration).map(part -> opened("security", part));
-        MetadataServer server =
-                opened(
-                        "control plane",
-                        startMetadata(bootId, security.map(NodeSecurity::credentials)));
-        if (configuration.voters().stream().noneMatch(v -> v.node().equals(configuration.node()))) {
+        ControlPlaneStart controlPlane =
+                ControlPlaneStart.prepare(
+                        configuration,
+                        metadataConfig(bootId, security.map(NodeSecurity::credentials)),
+                        devices.working());
+        MetadataServer server = opened("control plane", startMetadata(controlPlane));
+        if (!controlPlane.isVoter()) {
             server.follow();
         }
         MetadataClient metadata = server.client();
+        opened("rejoin", controlPlane.endRejoinWhenRegistered(metadata, self)::run);
+
+        opened(
+                "backups",
+                new StateBackups(
+                                configuration,
+                                self,
+                                metadata,
+                                () -> server.status().term(),
+                                devices::all)
+                        .start());
         security.ifPresent(part -> part.start(metadata));
 
         // Half of the cores: RocksDB needs as much for what these loops give it.
@@ -196,7 +213,7 @@ public final class NodeAssembly implements AutoCloseable {
                         "transport",
                         new TcpTransport(
                                 self,
-                                configuration.cluster(),
+                                Generation.id(configuration.cluster(), controlPlane.generation()),
                                 loops.all(),
                                 livenessShard,
                                 configuration.addresses().data().socketAddress(),
@@ -266,6 +283,15 @@ public final class NodeAssembly implements AutoCloseable {
         opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
         groups.start();
         opened("groups", groups::stop);
+        opened(
+                "generation",
+                controlPlane
+                        .guard()
+                        .watch(
+                                metadata,
+                                controlPlane.generation(),
+                                groups::hears,
+                                NodeAssembly::halt));
         volumes.start();
         opened("volumes", volumes::stop);
 
@@ -275,7 +301,7 @@ public final class NodeAssembly implements AutoCloseable {
                         incarnation,
                         bootId,
                         configuration.failureDomain(),
-                        record(configuration.addresses()),
+                        configuration.addresses().advertised(),
                         devices.capacities(),
                         NodeRecord.AdminState.ACTIVE,
                         NodeRecord.Settings.NONE);
@@ -436,26 +462,29 @@ public final class NodeAssembly implements AutoCloseable {
         Runtime.getRuntime().halt(OperatorException.EXIT_START);
     }
 
-    private MetadataServer startMetadata(UUID bootId, Optional<NodeCredentials> credentials) {
-        Path directory = configuration.metadataDirectory().resolve("raft");
+    private MetadataConfig metadataConfig(UUID bootId, Optional<NodeCredentials> credentials) {
         List<Voter> voters = new ArrayList<>();
         for (NodeConfiguration.Voter voter : configuration.voters()) {
             voters.add(new Voter(voter.node(), voter.raft().toString()));
         }
+        return new MetadataConfig(
+                configuration.node(),
+                configuration.cluster(),
+                new MetadataFiles(configuration.metadataDirectory()).raft(),
+                configuration.addresses().raft().toString(),
+                voters,
+                configuration.bootstrap(),
+                bootId,
+                MetadataConfig.Timing.DEFAULT,
+                reason -> halt("the control plane has stopped: " + reason),
+                credentials);
+    }
+
+    private static MetadataServer startMetadata(ControlPlaneStart start) {
+        Path directory = start.config().directory();
         try {
             Files.createDirectories(directory);
-            return MetadataServer.start(
-                    new MetadataConfig(
-                            configuration.node(),
-                            configuration.cluster(),
-                            directory,
-                            configuration.addresses().raft().toString(),
-                            voters,
-                            configuration.bootstrap(),
-                            bootId,
-                            MetadataConfig.Timing.DEFAULT,
-                            reason -> halt("the control plane has stopped: " + reason),
-                            credentials));
+            return MetadataServer.start(start.config(), start.generation());
         } catch (io.ashlar.metadata.engine.EngineException e) {
             throw OperatorException.start(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -468,16 +497,6 @@ public final class NodeAssembly implements AutoCloseable {
     private static PeerAddresses addresses(MetadataClient metadata) {
         return PeerAddresses.ofRecords(node ->
                 Optional.ofNullable(metadata.state().nodes().get(node)).map(NodeRecord::addresses));
-    }
-
-    private static NodeRecord.Addresses record(NodeConfiguration.Addresses addresses) {
-        return new NodeRecord.Addresses(
-                texts(addresses.iscsi()),
-                addresses.data().toString(),
-                addresses.liveness().toString(),
-                addresses.raft().toString(),
-                addresses.api().toString(),
-                addresses.nvme().map(nvme -> texts(nvme.queues())).orElse(List.of()));
     }
 
     private static List<String> texts(List<HostPort> portals) {

@@ -75,6 +75,9 @@ final class SnapshotScheduler implements AutoCloseable {
 
     /** Does what is due now. */
     void look() throws InterruptedException {
+        if (metadata.state().recovery().isOpen()) {
+            return; // a schedule that was deleted since would prune snapshots
+        }
         for (SnapshotSchedule schedule : metadata.state().schedules().values()) {
             long now = wallMillis.getAsLong();
             long due = schedule.due(now);

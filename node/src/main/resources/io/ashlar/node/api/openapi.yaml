@@ -31,6 +31,7 @@ tags:
   - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
   - {name: access, description: Tokens and joining}
+  - {name: recovery, description: Backups and recovery}
 
 paths:
   /v1/openapi.json:
@@ -1471,6 +1472,51 @@ paths:
       responses:
         '200': {description: The caller, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/recovery:
+    get:
+      operationId: showRecovery
+      tags: [recovery]
+      summary: The last recovery, and the volumes that it holds.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [recovery show]
+      responses:
+        '200': {description: The recovery, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/recovery/backup:
+    get:
+      operationId: exportBackup
+      tags: [recovery]
+      summary: A backup of the control state; also available without a Raft leader.
+      description: >-
+        It contains the hashes of tokens, the volumes' wrapped keys, and the hosts' secrets.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [recovery backup]
+      responses:
+        '200': {description: The backup, content: {application/json: {schema: {$ref: '#/components/schemas/Backup'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/recovery/release:
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: releaseVolumes
+      tags: [recovery]
+      summary: Let hosts use volumes that a recovery holds.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [recovery release]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseVolumes'}}}}
+      responses:
+        '200': {description: The recovery, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/recovery/finish:
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: finishRecovery
+      tags: [recovery]
+      summary: End a recovery; chunks that belong to no volume or snapshot are deleted.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [recovery finish]
+      responses:
+        '200': {description: The recovery, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/tokens:
     get:
       operationId: listTokens
@@ -1909,6 +1955,40 @@ components:
       additionalProperties: false
       properties:
         lifetimeSeconds: {type: [integer, 'null'], format: int64, description: 'Up to 7 days; an hour if absent'}
+    Backup:
+      type: object
+      required: [cluster, index, saved, current, contents]
+      properties:
+        cluster: {type: string, format: uuid}
+        index: {type: integer, format: int64, description: Its position in the Raft log}
+        saved: {type: string, format: date-time}
+        current: {type: boolean, description: Whether a leader has confirmed that it is the newest state}
+        contents: {type: string, description: 'The file, in Base64; the command prints it empty'}
+    RecoveryStatus:
+      type: object
+      required: [open, held]
+      properties:
+        recovered: {type: [string, 'null'], format: date-time, description: When the last recovery ran; null if there was none}
+        stateSaved: {type: [string, 'null'], format: date-time, description: When the state that it started from was saved}
+        open: {type: boolean, description: Whether it waits to be finished; no space is freed until then}
+        held: {type: array, items: {$ref: '#/components/schemas/HeldVolume'}}
+    HeldVolume:
+      type: object
+      required: [volume, reasons]
+      properties:
+        volume: {type: string}
+        reasons: {type: array, items: {$ref: '#/components/schemas/HoldReason'}}
+    HoldReason:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: See recovery.md}
+        message: {type: string}
+    ReleaseVolumes:
+      type: object
+      properties:
+        volumes: {type: [array, 'null'], items: {type: string}, description: Their names}
+        all: {type: [boolean, 'null'], description: Instead of names}
     NewJoinToken:
       type: object
       required: [secret, expires]

@@ -6,6 +6,7 @@ import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.RecoverySchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.StatisticsSchemas;
 import io.ashlar.api.UpgradeSchemas;
@@ -52,6 +53,7 @@ class ContractTest {
                     ClusterSchemas.class,
                     HostSchemas.class,
                     NodeSchemas.class,
+                    RecoverySchemas.class,
                     SnapshotSchemas.class,
                     StatisticsSchemas.class,
                     UpgradeSchemas.class,

@@ -1,0 +1,31 @@
+package io.ashlar.cli.setup;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** Where a machine learns of its cluster: the options that 'node join' and 'node rejoin' share. */
+final class JoinSource {
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "From 'ashlar node token'; '-' reads standard input.")
+    @Nullable String token;
+
+    @Option(
+            names = "--from",
+            paramLabel = "DIRECTORY",
+            description =
+                    "For an open cluster: a copy of another node's /etc/ashlar. Delete it afterwards.")
+    @Nullable Path from;
+
+    void check(CommandLine command) {
+        if ((token == null) == (from == null)) {
+            throw new ParameterException(
+                    command,
+                    "give --token, from 'ashlar node token'; or --from, for an open cluster");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** Runs the node's own code on the directories of a stopped node, in a process of its own. */
+final class RecoveryProcess {
+    private final Path configuration;
+    private final NodeFile node;
+    private final CommandLine command;
+
+    RecoveryProcess(Path configuration, CommandLine command) {
+        this.configuration = configuration.toAbsolutePath();
+        this.node = NodeFile.read(configuration);
+        this.command = command;
+    }
+
+    /**
+     * @param isShown whether its report and warnings are printed
+     * @throws CliException if it fails
+     */
+    void run(List<String> arguments, boolean isShown) {
+        try {
+            FileOwners.ensureMetadataDirectory(configuration, node.metadataDirectory());
+            Path temporary = Files.createTempDirectory("ashlar-recovery");
+            try {
+                run(arguments, isShown, temporary);
+            } finally {
+                delete(temporary);
+                FileOwners.followMetadataDirectory(
+                        node.metadataDirectory(), node.dataDirectories());
+            }
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "%s cannot be used (%s); run this as root"
+                            .formatted(e.getMessage(), Reason.of(e)));
+        }
+    }
+
+    private void run(List<String> arguments, boolean isShown, Path temporary) throws IOException {
+        Path errors = temporary.resolve("errors");
+        Process process =
+                new ProcessBuilder(NodeJvm.recovery(configuration, temporary, arguments))
+                        .redirectError(errors.toFile())
+                        .start();
+        String report = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int code = process.onExit().join().exitValue();
+        List<String> warnings =
+                new ArrayList<>(
+                        new String(Files.readAllBytes(errors), StandardCharsets.UTF_8)
+                                .lines()
+                                .toList());
+        String failure =
+                code == 0 || warnings.isEmpty()
+                        ? "it ended with exit code " + code
+                        : warnings.removeLast();
+        if (isShown || code != 0) {
+            warnings.forEach(warning -> command.getErr().println("ashlar: warning: " + warning));
+            command.getErr().flush();
+            command.getOut().print(report);
+            command.getOut().flush();
+        }
+        if (code != 0) {
+            throw CliException.failed(failure);
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}

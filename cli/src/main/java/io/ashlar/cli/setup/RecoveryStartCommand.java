@@ -1,0 +1,91 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.Caution;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar recovery start}. */
+@Command(
+        name = "start",
+        description = {
+            "Make this stopped node the only voter, after a majority of the voters was lost for good.",
+            "Stop all nodes first. It takes the newest control state from the Raft logs and backups, and checks it against the disks."
+                    + " Every other node is refused afterwards, until 'ashlar node rejoin' is run on it."
+        })
+public final class RecoveryStartCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin private ConfigOption config = new ConfigOption();
+
+    @Mixin private Caution caution = new Caution();
+
+    @Option(
+            names = "--survey",
+            paramLabel = "FILE",
+            description =
+                    "From 'ashlar recovery survey'; repeat it for each other node that has its disks.")
+    private List<Path> surveys = new ArrayList<>();
+
+    @Option(
+            names = "--backup",
+            paramLabel = "FILE",
+            description =
+                    "From 'ashlar recovery backup'; it is used only if the nodes have nothing newer.")
+    private @Nullable Path backup;
+
+    @Option(
+            names = "--accept-data-loss",
+            description =
+                    "Go on even if a placement group has no up-to-date replica; the affected volumes are held.")
+    private boolean acceptsLoss;
+
+    @Override
+    public void run() {
+        RecoveryProcess process = new RecoveryProcess(config.file, spec.commandLine());
+        PrintWriter out = spec.commandLine().getOut();
+        var deed =
+                new Caution.Deed(
+                        "make this node the only voter, and refuse all others until they rejoin",
+                        true);
+        if (caution.isTold()) {
+            process.run(arguments(true), true);
+            out.println();
+            if (caution.isDryRun()) {
+                out.print(Caution.would(deed));
+                out.flush();
+                return;
+            }
+            out.flush();
+            caution.confirm(deed);
+        }
+        process.run(arguments(false), !caution.isTold());
+        out.printf(
+                        "%nThis node is the only voter now. Start it, then run 'ashlar node rejoin' on each other node.%n")
+                .flush();
+    }
+
+    private List<String> arguments(boolean isDryRun) {
+        List<String> arguments = new ArrayList<>(List.of("start"));
+        surveys.forEach(survey -> arguments.add("--survey=" + survey));
+        if (backup != null) {
+            arguments.add("--backup=" + backup);
+        }
+        if (acceptsLoss) {
+            arguments.add("--accept-data-loss");
+        }
+        if (isDryRun) {
+            arguments.add("--dry-run");
+        }
+        return arguments;
+    }
+}

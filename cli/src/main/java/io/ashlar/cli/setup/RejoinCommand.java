@@ -1,0 +1,132 @@
+package io.ashlar.cli.setup;
+
+import io.ashlar.cli.CliException;
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar node rejoin}. */
+@Command(
+        name = "rejoin",
+        description = {
+            "Bring back a node that has lost its Raft log, or whose cluster was recovered; then start it.",
+            "A node that has its configuration needs no options. On a reinstalled machine, give the options of 'ashlar node join'."
+                    + " The node keeps its id, and the data on its disks catches up."
+        })
+public final class RejoinCommand implements Runnable {
+    /** In the metadata directory; the node rejoins when it finds it. */
+    private static final String MARKER = "rejoin";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin private SetupOptions.OfFormerNode options = new SetupOptions.OfFormerNode();
+
+    @Mixin private JoinSource source = new JoinSource();
+
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Its id. Default: that of the node which had this address.")
+    private @Nullable Integer id;
+
+    @Option(
+            names = "--discard-newer-data",
+            description =
+                    "Let the cluster overwrite writes that only this node has, because the cluster was recovered without it.")
+    private boolean discards;
+
+    @Override
+    public void run() {
+        byte[] marker =
+                (discards ? "discard-newer-data\n" : "").getBytes(StandardCharsets.US_ASCII);
+        Set<String> given = new TreeSet<>();
+        spec.commandLine()
+                .getParseResult()
+                .matchedOptions()
+                .forEach(option -> given.add(option.longestName()));
+        given.removeAll(Set.of("--config", "--dry-run", "--discard-newer-data"));
+        if (Files.exists(options.configuration)) {
+            if (!given.isEmpty()) {
+                throw CliException.failed(
+                        "%s exists, so leave out %s; for new credentials, run 'ashlar node enroll' first"
+                                .formatted(options.configuration, String.join(", ", given)));
+            }
+            markConfigured(marker);
+        } else if (given.containsAll(Set.of("--address", "--data"))) {
+            source.check(spec.commandLine());
+            var choice =
+                    new IdChoice(options.at(options.address, SetupOptions.RAFT_PORT), id, true);
+            NodeSetup setup =
+                    new NodeSetup(
+                            options,
+                            spec.commandLine(),
+                            Optional.of(metadata -> mark(metadata, marker)));
+            JoinCommand.join(setup, options, source, choice);
+        } else {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    options.configuration
+                            + " does not exist; give --address, --data, and --token or --from, as for 'ashlar node join'");
+        }
+    }
+
+    private void markConfigured(byte[] marker) {
+        Path configuration = options.configuration.toAbsolutePath().normalize();
+        NodeFile node = NodeFile.read(configuration);
+        Path metadata = node.metadataDirectory();
+        PrintWriter out = spec.commandLine().getOut();
+        try {
+            refuseIfRunning(node, metadata.resolve("lock"));
+            if (options.isDryRun) {
+                out.printf(
+                                "nothing was changed; node %s would rejoin at its next start%n",
+                                node.node())
+                        .flush();
+                return;
+            }
+            FileOwners.ensureMetadataDirectory(configuration, metadata);
+            mark(metadata, marker);
+            FileOwners.followMetadataDirectory(metadata, node.dataDirectories());
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "%s cannot be written (%s); run this as root"
+                            .formatted(e.getMessage(), Reason.of(e)));
+        }
+        out.printf(
+                        "node %s rejoins at its next start:%n  %s%n",
+                        node.node(), NodeSetup.startCommand(configuration))
+                .flush();
+    }
+
+    private static void refuseIfRunning(NodeFile node, Path lock) throws IOException {
+        if (Files.exists(lock)) {
+            try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE)) {
+                if (channel.tryLock() == null) {
+                    throw CliException.failed("node " + node.node() + " is running; stop it first");
+                }
+            }
+        }
+    }
+
+    private static void mark(Path metadata, byte[] marker) throws IOException {
+        DurableFile.write(metadata.resolve(MARKER), marker, DurableFile.PUBLIC);
+    }
+}

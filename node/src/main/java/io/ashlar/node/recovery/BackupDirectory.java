@@ -1,0 +1,159 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.Reason;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.node.configuration.NodeConfiguration;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The backups on one data disk. Only the node's user can read them.
+ *
+ * <pre>
+ * control-state/GENERATION-INDEX.backup   the newest three
+ * control-state/node.yaml                 the node's configuration
+ * control-state/outdated                  exists while the newest state could not be written
+ * </pre>
+ */
+final class BackupDirectory {
+    static final int KEPT = 3;
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupDirectory.class);
+    private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.backup");
+    private static final String OUTDATED = "outdated";
+
+    private final Path directory;
+
+    private record Stored(Path file, long generation, long index) {}
+
+    BackupDirectory(Path dataDirectory) {
+        this.directory = dataDirectory.resolve(RocksChunkDevice.BACKUP_DIRECTORY);
+    }
+
+    /** The newest readable backup on any of a node's data disks. */
+    static Optional<StateBackup> newestOf(NodeConfiguration configuration) {
+        return configuration.dataDirectories().stream()
+                .flatMap(path -> new BackupDirectory(path).newest(configuration.cluster()).stream())
+                .max(StateBackup.BY_AGE);
+    }
+
+    void write(StateBackup backup, byte[] encoded) throws IOException {
+        create();
+        Path file =
+                directory.resolve(backup.generation() + "-" + backup.state().index() + ".backup");
+        DurableFile.write(file, encoded, DurableFile.PRIVATE);
+        Files.deleteIfExists(directory.resolve(OUTDATED));
+        int kept = 0;
+        for (Stored stored : newestFirst()) {
+            boolean isLater =
+                    stored.generation == backup.generation()
+                            && stored.index > backup.state().index();
+            if (stored.generation != backup.generation() || isLater || ++kept > KEPT) {
+                Files.delete(stored.file);
+            }
+        }
+    }
+
+    /** Also removes what a crash has left of unfinished writes. */
+    void writeConfiguration(byte[] text) throws IOException {
+        create();
+        try (DirectoryStream<Path> drafts = Files.newDirectoryStream(directory, ".draft*")) {
+            for (Path draft : drafts) {
+                Files.delete(draft);
+            }
+        }
+        DurableFile.write(directory.resolve("node.yaml"), text, DurableFile.PUBLIC);
+    }
+
+    private void create() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectory(
+                    directory,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+        }
+    }
+
+    /** An empty file, which needs no space. */
+    void markOutdated() {
+        try {
+            Files.write(directory.resolve(OUTDATED), new byte[0]);
+        } catch (IOException e) {
+            LOG.debug("{} cannot be marked as outdated: {}", directory, Reason.of(e));
+        }
+    }
+
+    /** Whether a newer state than this backup could not be written, or cannot be read. */
+    boolean isOutdated(StateBackup backup) {
+        try {
+            return Files.exists(directory.resolve(OUTDATED))
+                    || newestFirst().stream()
+                            .anyMatch(stored ->
+                                    stored.generation >= backup.generation()
+                                            && stored.index > backup.state().index());
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    Optional<StateBackup> newest(UUID cluster) {
+        try {
+            return newestFirst().stream()
+                    .flatMap(stored -> read(stored.file).stream())
+                    .filter(backup -> backup.state().clusterId().equals(cluster))
+                    .findFirst();
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read: {}", directory, Reason.of(e));
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<StateBackup> read(Path file) {
+        try {
+            return Optional.of(RecoveryFiles.readBackup(file));
+        } catch (IOException | WireFormatException e) {
+            LOG.warn("{} cannot be read: {}", file, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private List<Stored> newestFirst() throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        List<Stored> all = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                Matcher name = NAME.matcher(file.getFileName().toString());
+                if (name.matches()) {
+                    all.add(
+                            new Stored(
+                                    file,
+                                    Long.parseLong(name.group(1)),
+                                    Long.parseLong(name.group(2))));
+                }
+            }
+        }
+        all.sort(
+                Comparator.comparingLong(Stored::generation)
+                        .thenComparingLong(Stored::index)
+                        .reversed());
+        return all;
+    }
+}

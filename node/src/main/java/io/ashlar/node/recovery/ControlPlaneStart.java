@@ -1,0 +1,235 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Reason;
+import io.ashlar.metadata.ControlPlaneRepair;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.engine.EngineException;
+import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.replication.StoredReplicas;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides in which generation, and with which log, a node's control plane starts; and carries out a
+ * rejoin (docs/protocol.md, "Rejoin").
+ */
+public final class ControlPlaneStart {
+    /** In the rejoin marker: the administrator gives up writes that only this node has. */
+    private static final String DISCARD = "discard-newer-data";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    private final MetadataFiles files;
+    private final List<ChunkDevice> devices;
+    private final ControlPlaneRepair repair;
+    private final GenerationGuard guard;
+    private final Set<Voter> peers = new LinkedHashSet<>();
+    private final long backupGeneration;
+    private final boolean hasBackup;
+    private MetadataConfig config;
+    private long generation;
+
+    /**
+     * @param devices those that work; no group uses them yet
+     * @throws OperatorException if the node must not start
+     */
+    public static ControlPlaneStart prepare(
+            NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
+        ControlPlaneStart start = new ControlPlaneStart(node, config, devices);
+        try {
+            if (Files.exists(start.files.rejoinMarker())) {
+                start.rejoin();
+            } else {
+                start.resume();
+            }
+        } catch (IOException e) {
+            throw start.files.failure(e);
+        } catch (EngineException | DeviceException e) {
+            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+        }
+        return start;
+    }
+
+    private ControlPlaneStart(
+            NodeConfiguration node, MetadataConfig config, List<ChunkDevice> devices) {
+        this.config = config;
+        this.devices = devices;
+        this.files = new MetadataFiles(node.metadataDirectory());
+        ControlState known =
+                BackupDirectory.newestOf(node)
+                        .map(StateBackup::state)
+                        .orElse(ControlState.initial());
+        this.backupGeneration = known.recovery().generation();
+        this.hasBackup = known.isFounded();
+        this.repair = new ControlPlaneRepair(config, known.access().revokedKeys());
+        peers.addAll(config.voters());
+        known.nodes()
+                .values()
+                .forEach(each -> peers.add(new Voter(each.id(), each.addresses().raft())));
+        peers.removeIf(peer -> peer.node().equals(config.node()));
+        this.guard = new GenerationGuard(files, repair, peers);
+    }
+
+    private void resume() {
+        guard.checkMarker();
+        OptionalLong stored = repair.storedGeneration();
+        if (stored.isEmpty() && hasBackup && config.bootstrap() && isVoter()) {
+            // A new cluster would assign the ids of the chunks on these disks again.
+            throw OperatorException.start(
+                    "this node has no Raft log, but its data disks are of a cluster that exists; remove 'bootstrap', and run"
+                            + " 'ashlar node rejoin', or 'ashlar recovery start' if a majority of the voters is lost");
+        }
+        NavigableMap<Long, List<Voter>> answers = repair.generationsOf(peers);
+        boolean isNewNode =
+                stored.isEmpty()
+                        && !isVoter()
+                        && devices.stream().allMatch(device -> device.groups().isEmpty());
+        if (isNewNode && !answers.isEmpty()) {
+            generation = answers.lastKey();
+            return;
+        }
+        generation = stored.orElse(backupGeneration);
+        guard.check(generation, answers);
+    }
+
+    private void rejoin() throws IOException {
+        boolean mayDiscard =
+                Files.readString(files.rejoinMarker(), StandardCharsets.ISO_8859_1)
+                        .contains(DISCARD);
+        long deadline = System.nanoTime() + LEADER_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                config = config.joining(withdraw(mayDiscard));
+                break;
+            } catch (IOException e) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw OperatorException.start(
+                            "this node cannot rejoin: "
+                                    + e.getMessage()
+                                    + "; start a majority of the voters. If they are lost, see 'ashlar recovery start --help'."
+                                    + " To start without rejoining, delete "
+                                    + files.rejoinMarker(),
+                            e);
+                }
+                LockSupport.parkNanos(RETRY.toNanos());
+            }
+        }
+        files.setRaftAside();
+        files.delete(files.supersededMarker());
+        LOG.info(
+                "{} rejoins with an empty Raft log, and without a vote until it has caught up",
+                config.node());
+    }
+
+    /** Returns the other voters. */
+    private List<Voter> withdraw(boolean mayDiscard) throws IOException {
+        Map.Entry<Long, List<Voter>> newest = repair.generationsOf(peers).lastEntry();
+        if (newest == null) {
+            throw new IOException(
+                    "no node answers at " + peers.stream().map(Voter::raftAddress).toList());
+        }
+        generation = newest.getKey();
+        if (generation < Math.max(backupGeneration, repair.storedGeneration().orElse(0))
+                && !mayDiscard) {
+            throw OperatorException.start(
+                    "this node took part in a later recovery than the nodes that answer; start the recovered nodes, or delete "
+                            + files.rejoinMarker()
+                            + " and rejoin the others instead");
+        }
+        Voter leader =
+                repair.leader(generation, newest.getValue())
+                        .orElseThrow(() -> new IOException("the cluster has no leader"));
+        if (generation > 0 && !mayDiscard) {
+            refuseNewerData(repair.stateOf(generation, leader).recovery());
+        }
+        List<Voter> voters = repair.withdraw(generation, leader);
+        if (generation > 0) {
+            // Asked again: a leader that has changed its configuration has applied its whole log.
+            ControlState state = repair.stateOf(generation, leader);
+            devices.forEach(device -> new StoredReplicas(device).promoteLearners(state));
+        }
+        return voters;
+    }
+
+    /** Catching up would overwrite it. */
+    private void refuseNewerData(Recovery recovery) {
+        List<PgId> newer =
+                devices.stream()
+                        .flatMap(device -> new StoredReplicas(device).logs().stream())
+                        .filter(recovery::lacksWritesOf)
+                        .map(Survey.Replica::group)
+                        .toList();
+        if (!newer.isEmpty()) {
+            throw OperatorException.start(
+                    "this node has newer data than the recovered cluster, in "
+                            + RecoveryReport.groups(newer)
+                            + "; nothing was changed. To keep that data, stop the other nodes and run 'ashlar recovery start' here;"
+                            + " to lose it, run 'ashlar node rejoin --"
+                            + DISCARD
+                            + "'");
+        }
+    }
+
+    public MetadataConfig config() {
+        return config;
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    /** Whether its configuration gives it a vote; if not, it asks to follow the log. */
+    public boolean isVoter() {
+        return config.voters().stream().anyMatch(voter -> voter.node().equals(config.node()));
+    }
+
+    public GenerationGuard guard() {
+        return guard;
+    }
+
+    /** Ends a rejoin once this process has registered; until then a restart repeats it. */
+    public Runnable endRejoinWhenRegistered(MetadataClient metadata, ProcessId self) {
+        AtomicBoolean isRejoining = new AtomicBoolean(Files.exists(files.rejoinMarker()));
+        return metadata.watch(
+                Runnable::run,
+                state -> {
+                    if (state.isRegistered(self) && isRejoining.getAndSet(false)) {
+                        Thread.startVirtualThread(this::endRejoin);
+                    }
+                });
+    }
+
+    private void endRejoin() {
+        try {
+            files.delete(files.rejoinMarker());
+            LOG.info("{} has rejoined", config.node());
+        } catch (IOException e) {
+            LOG.warn("{} cannot be deleted: {}", files.rejoinMarker(), Reason.of(e));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Reason;
+import io.ashlar.metadata.ControlPlaneRepair;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.node.OperatorException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops a node whose cluster was recovered without it (docs/protocol.md, "Generations"). It could
+ * form a majority with other such nodes, and serve old data.
+ */
+public final class GenerationGuard implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GenerationGuard.class);
+    private static final long LOOK_SECONDS = 3;
+
+    private final MetadataFiles files;
+    private final ControlPlaneRepair repair;
+    private final List<Voter> peers;
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().daemon().name("generation").factory());
+
+    /**
+     * @param peers the other nodes, as the configuration and the last backup have them
+     */
+    GenerationGuard(MetadataFiles files, ControlPlaneRepair repair, Collection<Voter> peers) {
+        this.peers = List.copyOf(peers);
+        this.files = files;
+        this.repair = repair;
+    }
+
+    /** The marker refuses the start also while the recovered nodes are down. */
+    void checkMarker() {
+        if (Files.exists(files.supersededMarker())) {
+            throw superseded("");
+        }
+    }
+
+    /**
+     * @param answers the nodes that run, by generation
+     * @throws OperatorException if one is of a later generation
+     */
+    void check(long own, NavigableMap<Long, List<Voter>> answers) {
+        Map.Entry<Long, List<Voter>> newest = answers.lastEntry();
+        if (newest == null || newest.getKey() <= own) {
+            return;
+        }
+        try {
+            DurableFile.write(files.supersededMarker(), new byte[0], DurableFile.PUBLIC);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", files.supersededMarker(), Reason.of(e));
+        }
+        throw superseded(
+                " on "
+                        + RecoveryReport.time(newest.getKey())
+                        + ", says node "
+                        + newest.getValue().getFirst().node().value());
+    }
+
+    private static OperatorException superseded(String detail) {
+        return OperatorException.start(
+                "the cluster was recovered from a lost majority"
+                        + detail
+                        + "; this node's Raft log is from before that, so run 'ashlar node rejoin' here, and start it again");
+    }
+
+    /**
+     * Keeps asking the nodes that this one does not hear: it may have been cut off from them.
+     *
+     * @param fatal must end the process at once
+     */
+    public GenerationGuard watch(
+            MetadataClient metadata, long own, Predicate<ProcessId> hears, Consumer<String> fatal) {
+        Runnable look =
+                () -> {
+                    Set<Voter> silent = silent(metadata, hears);
+                    try {
+                        if (!silent.isEmpty()) {
+                            check(own, repair.generationsOf(silent));
+                        }
+                    } catch (OperatorException e) {
+                        fatal.accept(String.valueOf(e.getMessage()));
+                    }
+                };
+        var _ = timer.scheduleWithFixedDelay(look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        return this;
+    }
+
+    /** Without a leader, the view of a node that has just started may name nobody. */
+    private Set<Voter> silent(MetadataClient metadata, Predicate<ProcessId> hears) {
+        Set<Voter> silent = new LinkedHashSet<>(metadata.isInTouch() ? List.of() : peers);
+        for (NodeRecord node : metadata.state().nodes().values()) {
+            if (!hears.test(node.process())) {
+                silent.add(new Voter(node.id(), node.addresses().raft()));
+            }
+        }
+        return silent;
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

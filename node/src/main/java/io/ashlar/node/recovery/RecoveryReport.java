@@ -1,0 +1,121 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.recovery.RecoveryPlan;
+import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a recovery keeps and loses, for the administrator who decides on it. */
+final class RecoveryReport {
+    private static final int GROUPS_NAMED_MAX = 8;
+
+    private RecoveryReport() {}
+
+    static String of(SavedState saved, List<Survey> surveys, RecoveryPlan plan) {
+        ControlState state = plan.state();
+        String time = time(saved.backup().millis());
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "Control state: "
+                        + saved.origin()
+                        + ", saved "
+                        + time
+                        + " at index "
+                        + saved.backup().state().index());
+        lines.add(
+                "Surveyed: " + nodes(surveys.stream().map(survey -> survey.node().id()).toList()));
+        lines.add(
+                "Placement groups with an up-to-date replica: "
+                        + (state.placementGroups().size() - plan.groupsWithLoss().size())
+                        + " of "
+                        + state.placementGroups().size());
+        lines.add("");
+        lines.add("What will be lost:");
+        lines.add(
+                "  - changes after "
+                        + time
+                        + " to volumes, snapshots, mappings, reservations, keys and tokens"
+                        + (plan.isOutdated()
+                                ? "; this state is not the last one"
+                                : "; the disks show no sign of any"));
+        if (!plan.absentNodes().isEmpty()) {
+            lines.add(
+                    "  - writes that only "
+                            + nodes(plan.absentNodes())
+                            + " received, if the cluster went on without the surveyed nodes");
+        }
+        if (!plan.groupsWithLoss().isEmpty()) {
+            lines.add("  - data in " + groups(plan.groupsWithLoss()));
+        }
+        if (!plan.unknownPools().isEmpty()) {
+            lines.add(
+                    "  - the pools with the ids "
+                            + plan.unknownPools()
+                            + ", which were created later; their chunks stay on the disks until 'ashlar recovery finish'");
+        }
+        if (!plan.cancelledJobs().isEmpty()) {
+            lines.add(
+                    "  - the progress of the jobs "
+                            + plan.cancelledJobs()
+                            + ", which are cancelled");
+        }
+        lines.add("");
+        lines.addAll(volumes(state));
+        return String.join("\n", lines);
+    }
+
+    private static List<String> volumes(ControlState state) {
+        List<VolumeRecord> held = state.recovery().heldVolumes(state);
+        long inUse =
+                state.volumes().values().stream().filter(volume -> !volume.isTrashed()).count();
+        List<String> lines = new ArrayList<>();
+        lines.add("Volumes served at once: " + (inUse - held.size()) + " of " + inUse);
+        for (VolumeRecord volume : held) {
+            lines.add("Volume " + volume.name() + " is held until 'ashlar recovery release':");
+            state.recovery().held().getOrDefault(volume.id(), Set.of()).stream()
+                    .sorted()
+                    .forEach(hold -> lines.add("  - " + hold.text()));
+        }
+        for (VolumeRecord volume : state.volumes().values()) {
+            if (volume.isTrashed() && state.recovery().holds(volume.id())) {
+                lines.add(
+                        "Volume "
+                                + volume.name()
+                                + " is in the trash; restore it if it was in use again");
+            }
+        }
+        return lines;
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    static String groups(List<PgId> groups) {
+        String named =
+                groups.stream()
+                        .limit(GROUPS_NAMED_MAX)
+                        .map(PgId::toString)
+                        .collect(Collectors.joining(", "));
+        return (groups.size() == 1 ? "placement group " : groups.size() + " placement groups: ")
+                + named
+                + (groups.size() > GROUPS_NAMED_MAX ? " and others" : "");
+    }
+
+    private static String nodes(List<NodeId> nodes) {
+        return (nodes.size() == 1 ? "node " : "nodes ")
+                + nodes.stream()
+                        .sorted()
+                        .map(node -> Integer.toString(node.value()))
+                        .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,149 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Reason;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.recovery.RecoveryPlan;
+import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.configuration.HostPort;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * {@code ashlar recovery start}: checks the inputs, reports the plan, and carries it out.
+ *
+ * @param surveys files of other nodes
+ * @param backup an exported one
+ * @param acceptsLoss whether a group may go on with a replica that is not up to date
+ */
+public record RecoveryStart(
+        List<Path> surveys, Optional<Path> backup, boolean acceptsLoss, boolean isDryRun) {
+    private static final int CONNECT_MILLIS = 2_000;
+
+    private interface Reader<T> {
+        T read(Path file) throws IOException;
+    }
+
+    /**
+     * @param out gets the report
+     * @throws OperatorException if it is refused; nothing was changed then
+     */
+    public void run(StoppedNode node, Consumer<String> out) {
+        Survey own = node.survey();
+        if (own.node().devices().isEmpty()) {
+            throw OperatorException.start(
+                    "this node has no working data disk; mount its disks, or run this on a node that has one");
+        }
+        List<Survey> all = withOthers(own);
+        SavedState saved =
+                SavedState.newest(all, backup.map(file -> readBackup(file, own.cluster())))
+                        .orElseThrow(() ->
+                                OperatorException.start(
+                                        "there is neither a Raft log nor a backup; add a file from 'ashlar recovery backup' with --backup, or other nodes with --survey"));
+        RecoveryPlan plan = new RecoveryPlan(saved, all, System.currentTimeMillis());
+        refuseRunningNodes(plan.state(), own.node().id());
+        out.accept(RecoveryReport.of(saved, all, plan));
+        if (!plan.groupsWithLoss().isEmpty() && !acceptsLoss) {
+            throw OperatorException.start(
+                    "no surveyed node has an up-to-date replica of "
+                            + RecoveryReport.groups(plan.groupsWithLoss())
+                            + "; add the other nodes' disks with --survey, or go on without their data with --accept-data-loss");
+        }
+        if (!isDryRun) {
+            node.begin(plan.state());
+        }
+    }
+
+    private List<Survey> withOthers(Survey own) {
+        List<Survey> all = new ArrayList<>(List.of(own));
+        for (Path file : surveys) {
+            Survey survey = read(file, RecoveryFiles::readSurvey, "ashlar recovery survey");
+            checkCluster(file, survey.cluster(), own.cluster());
+            NodeId id = survey.node().id();
+            if (all.stream().anyMatch(other -> other.node().id().equals(id))) {
+                throw OperatorException.start(
+                        file
+                                + " is a second survey of node "
+                                + id.value()
+                                + "; name each other node once, and not this one");
+            }
+            all.add(survey);
+        }
+        return all;
+    }
+
+    private static StateBackup readBackup(Path file, UUID cluster) {
+        StateBackup backup = read(file, RecoveryFiles::readBackup, "ashlar recovery backup");
+        checkCluster(file, backup.state().clusterId(), cluster);
+        return backup;
+    }
+
+    private static <T> T read(Path file, Reader<T> reader, String command) {
+        try {
+            return reader.read(file);
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    file + " cannot be read: " + Reason.of(e) + "; check its name and mode", e);
+        } catch (WireFormatException e) {
+            throw OperatorException.start(
+                    file + ": " + e.getMessage() + "; name a file that '" + command + "' wrote", e);
+        }
+    }
+
+    private static void checkCluster(Path file, UUID found, UUID own) {
+        if (!found.equals(own)) {
+            throw OperatorException.start(
+                    file
+                            + " is of cluster "
+                            + found
+                            + ", and this node belongs to "
+                            + own
+                            + "; name another file");
+        }
+    }
+
+    /** A node that runs could accept writes that no survey shows. */
+    private static void refuseRunningNodes(ControlState state, NodeId self) {
+        List<CompletableFuture<Optional<NodeRecord>>> probes =
+                state.nodes().values().stream()
+                        .filter(node -> !node.id().equals(self))
+                        .map(node ->
+                                CompletableFuture.supplyAsync(
+                                        () -> Optional.of(node).filter(RecoveryStart::listens),
+                                        Thread::startVirtualThread))
+                        .toList();
+        List<String> running =
+                probes.stream()
+                        .flatMap(probe -> probe.join().stream())
+                        .map(node -> "node " + node.id().value() + " at " + node.addresses().raft())
+                        .toList();
+        if (!running.isEmpty()) {
+            throw OperatorException.start(
+                    "these nodes are running: "
+                            + String.join(", ", running)
+                            + ". If a majority of the voters can be started, do that instead; otherwise stop every node first");
+        }
+    }
+
+    private static boolean listens(NodeRecord node) {
+        try (Socket socket = new Socket()) {
+            socket.connect(HostPort.parse(node.addresses().raft()).socketAddress(), CONNECT_MILLIS);
+            return true;
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Reason;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.node.api.LocalDevice;
+import io.ashlar.node.configuration.NodeConfiguration;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the control state to every working data disk after each change. Each disk has a thread, so
+ * one that hangs or is full holds up neither the others nor anything else.
+ */
+public final class StateBackups implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateBackups.class);
+
+    /** A burst of changes costs a disk at most a tenth of its time, within these bounds. */
+    private static final int PAUSE_PER_WRITE_TIME = 10;
+
+    private static final long PAUSE_MILLIS_MIN = 250;
+    private static final long PAUSE_MILLIS_MAX = 5_000;
+    private static final long RETRY_MILLIS = 2_000;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Path configurationFile;
+    private final ProcessId self;
+    private final MetadataClient metadata;
+    private final LongSupplier term;
+    private final Supplier<List<LocalDevice>> devices;
+    private final List<Writer> writers;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Runnable endWatch;
+    private @Nullable Encoded encoded;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    private record Encoded(StateBackup backup, byte[] bytes) {}
+
+    public StateBackups(
+            NodeConfiguration configuration,
+            ProcessId self,
+            MetadataClient metadata,
+            LongSupplier term,
+            Supplier<List<LocalDevice>> devices) {
+        this.configurationFile = configuration.file();
+        this.self = self;
+        this.metadata = metadata;
+        this.term = term;
+        this.devices = devices;
+        List<Writer> all = configuration.dataDirectories().stream().map(Writer::new).toList();
+        this.writers = all;
+        this.endWatch =
+                metadata.watch(Runnable::run, _ -> all.forEach(writer -> writer.changes.release()));
+    }
+
+    public StateBackups start() {
+        writers.forEach(writer -> writer.thread.start());
+        return this;
+    }
+
+    /** The data directories whose last backup failed, each with the reason. */
+    public List<String> problems() {
+        return writers.stream().flatMap(writer -> writer.problem.stream()).toList();
+    }
+
+    private synchronized Encoded encode(ControlState state) {
+        Encoded last = encoded;
+        if (last == null || last.backup.state().index() < state.index()) {
+            StateBackup backup =
+                    new StateBackup(state, System.currentTimeMillis(), term.getAsLong());
+            last = new Encoded(backup, RecoveryFiles.encode(backup));
+            encoded = last;
+        }
+        return last;
+    }
+
+    /** Writes the last state, if the disks are quick enough. */
+    @Override
+    public void close() {
+        endWatch.run();
+        closed.countDown();
+        writers.forEach(writer -> writer.changes.release());
+        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        try {
+            for (Writer writer : writers) {
+                writer.thread.join(Duration.ofNanos(deadline - System.nanoTime()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class Writer {
+        final Semaphore changes = new Semaphore(0);
+        final Thread thread = Thread.ofPlatform().daemon().name("backup").unstarted(this::run);
+        volatile Optional<String> problem = Optional.empty();
+
+        private final Path path;
+        private final BackupDirectory directory;
+        private @Nullable DeviceId device;
+        private long index = -1;
+
+        Writer(Path path) {
+            this.path = path;
+            this.directory = new BackupDirectory(path);
+        }
+
+        private void run() {
+            try {
+                boolean isLast = false;
+                while (!isLast) {
+                    var _ = changes.tryAcquire(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                    changes.drainPermits();
+                    isLast = closed.getCount() == 0;
+                    long began = System.nanoTime();
+                    if (writeIfBehind()) {
+                        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+                        long pause =
+                                Math.clamp(
+                                        millis * PAUSE_PER_WRITE_TIME,
+                                        PAUSE_MILLIS_MIN,
+                                        PAUSE_MILLIS_MAX);
+                        var _ = closed.await(pause, TimeUnit.MILLISECONDS);
+                    }
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        /** A view that does not show this process yet may be older than the backups. */
+        private boolean writeIfBehind() {
+            ControlState state = metadata.state();
+            Optional<DeviceId> working =
+                    devices.get().stream()
+                            .filter(each ->
+                                    each.directory().equals(path) && each.device().isPresent())
+                            .map(LocalDevice::id)
+                            .findFirst();
+            if (working.isEmpty()) {
+                problem = Optional.empty(); // a failed device is reported as that
+                return false;
+            }
+            boolean isNewDevice = !working.get().equals(device);
+            if (!state.isRegistered(self)
+                    || !state.isFounded()
+                    || (!isNewDevice && state.index() <= index)) {
+                return false;
+            }
+            try {
+                Encoded newest = encode(state);
+                directory.write(newest.backup, newest.bytes);
+                if (isNewDevice && Files.isReadable(configurationFile)) {
+                    directory.writeConfiguration(Files.readAllBytes(configurationFile));
+                }
+                device = working.get();
+                index = newest.backup.state().index();
+                problem = Optional.empty();
+            } catch (IOException e) {
+                onFailure(Reason.of(e));
+            } catch (IllegalArgumentException e) {
+                onFailure(String.valueOf(e.getMessage())); // beyond the format's size
+            }
+            return true;
+        }
+
+        private void onFailure(String reason) {
+            directory.markOutdated();
+            if (problem.isEmpty()) {
+                LOG.warn("the control state cannot be backed up in {}: {}", path, reason);
+            }
+            problem = Optional.of(path + ": " + reason);
+        }
+    }
+}

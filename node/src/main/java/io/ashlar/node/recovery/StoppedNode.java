@@ -1,0 +1,183 @@
+package io.ashlar.node.recovery;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.BootTimeClock;
+import io.ashlar.common.DeviceId;
+import io.ashlar.metadata.ControlPlaneRepair;
+import io.ashlar.metadata.MetadataConfig;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.state.Survey;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.configuration.Security;
+import io.ashlar.node.identity.BootId;
+import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.replication.StoredReplicas;
+import io.ashlar.security.NodeIdentity;
+import io.ashlar.security.TlsDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** A node's directories and devices, locked and open, while the node does not run. */
+public final class StoppedNode implements AutoCloseable {
+    private final NodeConfiguration configuration;
+    private final NodeDirectory directory;
+    private final MetadataFiles files;
+    private final Consumer<String> warnings;
+    private final List<ChunkDevice> devices = new ArrayList<>();
+
+    /**
+     * @param nativeDirectory for RocksDB's library
+     * @throws OperatorException if the node runs, or a disk is not its own
+     */
+    public StoppedNode(
+            NodeConfiguration configuration, Path nativeDirectory, Consumer<String> warnings) {
+        this.configuration = configuration;
+        this.warnings = warnings;
+        this.files = new MetadataFiles(configuration.metadataDirectory());
+        this.directory =
+                NodeDirectory.open(
+                        configuration.metadataDirectory(),
+                        configuration.cluster(),
+                        configuration.node());
+        try {
+            configuration.dataDirectories().forEach(path -> open(path, nativeDirectory));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void open(Path path, Path nativeDirectory) {
+        try {
+            Optional<DeviceId> id = RocksChunkDevice.identify(path);
+            Optional<String> failure = id.flatMap(directory::failureOf);
+            if (id.isEmpty()) {
+                warnings.accept(path + " holds no device; is its disk mounted?");
+            } else if (failure.isPresent()) {
+                warnings.accept(
+                        "the device in "
+                                + path
+                                + " is left out, since it has failed: "
+                                + failure.get());
+            } else {
+                DeviceConfig config =
+                        configuration
+                                .device(path, new BootTimeClock())
+                                .withNativeDirectory(nativeDirectory);
+                devices.add(RocksChunkDevice.open(config, _ -> false));
+            }
+        } catch (DeviceException e) {
+            if (!e.isDeviceBroken()) {
+                throw OperatorException.start(String.valueOf(e.getMessage()), e);
+            }
+            warnings.accept("the device in " + path + " is left out: " + e.getMessage());
+        }
+    }
+
+    public Survey survey() {
+        LinkedHashMap<DeviceId, Long> sizes = new LinkedHashMap<>();
+        List<Survey.Replica> replicas = new ArrayList<>();
+        for (ChunkDevice device : devices) {
+            sizes.put(device.id(), device.space().sizeBytes());
+            replicas.addAll(new StoredReplicas(device).survey());
+        }
+        NodeRecord node =
+                new NodeRecord(
+                        configuration.node(),
+                        0,
+                        new UUID(0, 0),
+                        configuration.failureDomain(),
+                        configuration.addresses().advertised(),
+                        sizes,
+                        NodeRecord.AdminState.ACTIVE,
+                        NodeRecord.Settings.NONE);
+        Optional<StateBackup> backup = BackupDirectory.newestOf(configuration);
+        return new Survey(
+                configuration.cluster(),
+                node,
+                key(),
+                log(),
+                backup,
+                backup.filter(this::isOutdated).isPresent(),
+                replicas);
+    }
+
+    /** One disk that has this backup, and no sign of a later state, is enough. */
+    private boolean isOutdated(StateBackup backup) {
+        return configuration.dataDirectories().stream()
+                .map(BackupDirectory::new)
+                .filter(disk ->
+                        disk.newest(configuration.cluster())
+                                .filter(own -> StateBackup.BY_AGE.compare(own, backup) == 0)
+                                .isPresent())
+                .allMatch(disk -> disk.isOutdated(backup));
+    }
+
+    private String key() {
+        return configuration.security() instanceof Security.Tls tls
+                ? new TlsDirectory(tls.directory())
+                        .findNodeKeys()
+                        .map(keys -> NodeIdentity.fingerprint(keys.getPublic()))
+                        .orElse("")
+                : "";
+    }
+
+    private Optional<StateBackup> log() {
+        try {
+            return repair(files.raft()).readLog();
+        } catch (IOException e) {
+            warnings.accept("the Raft log in " + files.raft() + " is left out: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Makes this node the only voter of a new generation, which begins with this state. */
+    void begin(ControlState state) {
+        try {
+            Path draft = files.directory().resolve("raft.draft-" + state.recovery().generation());
+            repair(draft).createLog(state);
+            files.setRaftAside();
+            Files.move(draft, files.raft(), StandardCopyOption.ATOMIC_MOVE);
+            files.delete(files.rejoinMarker());
+            files.delete(files.supersededMarker());
+        } catch (IOException e) {
+            throw files.failure(e);
+        }
+        devices.forEach(device -> new StoredReplicas(device).promoteLearners(state));
+    }
+
+    private ControlPlaneRepair repair(Path raft) {
+        MetadataConfig config =
+                new MetadataConfig(
+                        configuration.node(),
+                        configuration.cluster(),
+                        raft,
+                        configuration.addresses().raft().toString(),
+                        List.of(),
+                        false,
+                        BootId.read(),
+                        MetadataConfig.Timing.DEFAULT,
+                        _ -> {});
+        return new ControlPlaneRepair(config, List.of());
+    }
+
+    @Override
+    public void close() {
+        devices.forEach(ChunkDevice::close);
+        directory.close();
+    }
+}

@@ -1,0 +1,101 @@
+package io.ashlar.node.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.recovery.RecoveryFiles;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.node.FakeMetadata;
+import io.ashlar.node.Fixtures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every disk has the newest state soon, whatever happens to another. */
+final class StateBackupsTest {
+    @TempDir private Path root;
+
+    private final FakeMetadata metadata = new FakeMetadata();
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .pollInterval(Duration.ofMillis(10))
+                .until(condition);
+    }
+
+    private boolean isCurrent(Path disk) {
+        return new BackupDirectory(disk)
+                .newest(Fixtures.CLUSTER)
+                .filter(backup -> backup.state().equals(metadata.state()))
+                .isPresent();
+    }
+
+    @Test
+    void aDiskThatRefusesBackupsIsReportedAndHoldsUpNoOther() throws Exception {
+        try (OneNode node = new OneNode(root, metadata, 2)) {
+            Path good = node.configuration.dataDirectories().getFirst();
+            Path bad = node.configuration.dataDirectories().getLast();
+            Path obstacle = Files.createFile(bad.resolve("control-state"));
+            try (StateBackups backups =
+                    new StateBackups(
+                                    node.configuration,
+                                    node.self,
+                                    metadata,
+                                    () -> 1,
+                                    node::localDevices)
+                            .start()) {
+                await(() -> isCurrent(good) && !backups.problems().isEmpty());
+                assertThat(backups.problems())
+                        .singleElement()
+                        .asString()
+                        .startsWith(bad.toString());
+
+                Files.delete(obstacle);
+                await(() -> isCurrent(bad) && backups.problems().isEmpty());
+                metadata.apply(new Command.CreateHost("iqn.2026-01.example:last"));
+            }
+            await(() -> isCurrent(good) && isCurrent(bad));
+            assertThat(good.resolve("control-state/node.yaml"))
+                    .hasSameTextualContentAs(node.configuration.file());
+        }
+    }
+
+    @Test
+    void backupsArePrivateBoundedAndCheckedWhenRead() throws IOException {
+        metadata.apply(new Command.InitializeCluster(Fixtures.CLUSTER));
+        BackupDirectory disk = new BackupDirectory(root);
+        for (int index = 8; index <= 12; index++) {
+            var backup = new StateBackup(metadata.state().at(index), 0, 1);
+            disk.write(backup, RecoveryFiles.encode(backup));
+        }
+        Path directory = root.resolve("control-state");
+        Path newest = directory.resolve("0-12.backup");
+        assertThat(directory.toFile().list())
+                .containsExactlyInAnyOrder("0-10.backup", "0-11.backup", "0-12.backup");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(newest)))
+                .isEqualTo("rw-------");
+        assertThat(disk.newest(new UUID(7, 7))).as("of another cluster").isEmpty();
+        StateBackup intact = disk.newest(Fixtures.CLUSTER).orElseThrow();
+        assertThat(disk.isOutdated(intact)).isFalse();
+
+        byte[] bytes = Files.readAllBytes(newest);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(newest, bytes);
+        StateBackup older = disk.newest(Fixtures.CLUSTER).orElseThrow();
+        assertThat(older.state().index()).isEqualTo(11);
+        assertThat(disk.isOutdated(older)).isTrue();
+
+        disk.markOutdated();
+        assertThat(disk.isOutdated(intact)).isTrue();
+        disk.write(intact, RecoveryFiles.encode(intact));
+        assertThat(disk.isOutdated(intact)).isFalse();
+    }
+}
