@@ -19,8 +19,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Nodes on loopback addresses, each with its own directories, run by {@code ashlar node run}. */
-final class Machines {
-    static final Duration TIMEOUT = Duration.ofMinutes(3);
+public final class Machines {
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final String ASHLAR = System.getProperty("ashlar.home") + "/bin/ashlar";
     private static final int OFFSET = Integer.getInteger("ashlar.portOffset", 0) + 360;
@@ -29,16 +29,16 @@ final class Machines {
     private final String network;
     private final Map<Integer, Process> running = new TreeMap<>();
 
-    Machines(Path root, String network) {
+    public Machines(Path root, String network) {
         this.root = root;
         this.network = network;
     }
 
-    String ip(int node) {
+    public String ip(int node) {
         return network + node;
     }
 
-    InetSocketAddress port(int node, int standard) {
+    public InetSocketAddress port(int node, int standard) {
         return new InetSocketAddress(ip(node), standard + OFFSET);
     }
 
@@ -46,11 +46,11 @@ final class Machines {
         return ip(node) + ":" + port(node, 7480).getPort();
     }
 
-    Path file(int node, String name) {
+    public Path file(int node, String name) {
         return root.resolve("machine" + node).resolve(name);
     }
 
-    Path configuration(int node) {
+    public Path configuration(int node) {
         return file(node, "etc/node.yaml");
     }
 
@@ -77,17 +77,18 @@ final class Machines {
     }
 
     /** As root on a node. */
-    Program.Result asRoot(int node, String... words) throws IOException, InterruptedException {
+    public Program.Result asRoot(int node, String... words)
+            throws IOException, InterruptedException {
         return with(words, "--local=" + configuration(node));
     }
 
-    JsonNode json(int node, String... words) throws IOException, InterruptedException {
+    public JsonNode json(int node, String... words) throws IOException, InterruptedException {
         String output =
                 with(words, "--local=" + configuration(node), "-o", "json").orThrow().output();
         return JsonMapper.shared().readTree(output);
     }
 
-    Program.Result init(String... options) throws IOException, InterruptedException {
+    public Program.Result init(String... options) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("cluster", "init", "--voters"));
         words.add(String.join(",", ip(1), ip(2), ip(3)));
         words.addAll(List.of(options));
@@ -95,7 +96,8 @@ final class Machines {
     }
 
     /** {@code cluster init} or {@code node join}, with this machine's address and directories. */
-    Program.Result setUp(int node, String... words) throws IOException, InterruptedException {
+    public Program.Result setUp(int node, String... words)
+            throws IOException, InterruptedException {
         Path disk = Files.createDirectories(file(node, "disk"));
         return with(
                 words,
@@ -106,7 +108,7 @@ final class Machines {
                 "--config=" + configuration(node));
     }
 
-    String joinToken(int node) throws IOException, InterruptedException {
+    public String joinToken(int node) throws IOException, InterruptedException {
         return asRoot(node, "node", "token").orThrow().output().strip();
     }
 
@@ -116,7 +118,7 @@ final class Machines {
     }
 
     /** Does not wait for the node. */
-    Process launch(int node) throws IOException {
+    public Process launch(int node) throws IOException {
         Process process =
                 Program.start(
                         environment(),
@@ -133,7 +135,7 @@ final class Machines {
     }
 
     /** Returns when their APIs answer. */
-    void start(int... nodes) throws Exception {
+    public void start(int... nodes) throws Exception {
         Map<Integer, Long> before = new TreeMap<>();
         for (int node : nodes) {
             before.put(node, count(node, " is up: "));
@@ -149,24 +151,32 @@ final class Machines {
     }
 
     /** A graceful shutdown. */
-    void stop(int... nodes) throws InterruptedException {
+    public void stop(int... nodes) throws InterruptedException {
         IntStream.of(nodes).forEach(node -> running.get(node).destroy());
         for (int node : nodes) {
             running.remove(node).waitFor();
         }
     }
 
-    void kill(int node) throws InterruptedException {
+    public void kill(int node) throws InterruptedException {
         Program.end(running.remove(node));
     }
 
-    void killAll() throws InterruptedException {
+    /** Waits for a node that ends by itself; returns its exit code. */
+    public int awaitExit(int node) throws InterruptedException {
+        Process process = running.get(node);
+        Waiting.until(
+                "node " + node + " exits", TIMEOUT, () -> !process.isAlive(), () -> log(node));
+        return running.remove(node).exitValue();
+    }
+
+    public void killAll() throws InterruptedException {
         for (int node : List.copyOf(running.keySet())) {
             kill(node);
         }
     }
 
-    String log(int node) throws IOException {
+    public String log(int node) throws IOException {
         Path log = file(node, "metadata/node.log");
         return Files.exists(log) ? Files.readString(log) : "";
     }
@@ -183,7 +193,7 @@ final class Machines {
                 () -> log(node));
     }
 
-    JsonNode awaitHealthy(int nodes) throws Exception {
+    public JsonNode awaitHealthy(int nodes) throws Exception {
         Waiting.until(
                 "the cluster is healthy",
                 TIMEOUT,

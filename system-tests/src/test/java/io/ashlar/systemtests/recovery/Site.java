@@ -1,0 +1,307 @@
+package io.ashlar.systemtests.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.multipath.HardError;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
+import io.ashlar.systemtests.security.Machines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** Three servers on which the procedures of docs/recovery.md run, and a host that uses volumes. */
+final class Site {
+    private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
+    private static final Pattern LINE = Pattern.compile(" {4}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
+    private static final String NETWORK = "127.77.39.";
+    private static final int SECTOR_BYTES = 512;
+    private static final int PIECE_BYTES = 256 * 1024;
+    private static final int PIECES_PER_WRITE = 24;
+
+    /** The places that a server has by default. */
+    private static final String SHELL =
+            """
+            set -e
+            cd "$MACHINE"
+            ashlar() {
+                case "$1 $2 $3" in
+                    "node rejoin --token" | "node rejoin --from")
+                        set -- "$@" --config=etc/node.yaml --metadata=metadata --port-offset="$OFFSET" ;;
+                    "node rejoin "* | "node enroll "* | "cluster secure "* | "recovery survey "* | "recovery start "*)
+                        set -- "$@" --config=etc/node.yaml ;;
+                    *) set -- "$@" --local=etc/node.yaml ;;
+                esac
+                "$ASHLAR" "$@"
+            }
+            scp() { cp "$@"; }
+            """;
+
+    final Machines machines;
+
+    private final Path root;
+    private final Set<Integer> running = new TreeSet<>();
+    private final Random random = new Random(39);
+    private String token = "";
+
+    Site(Path root) {
+        this.root = root;
+        this.machines = new Machines(root, NETWORK);
+    }
+
+    void found(boolean isSecure) throws Exception {
+        (isSecure ? machines.init() : machines.init("--insecure")).orThrow();
+        start(1);
+        for (int node : List.of(2, 3)) {
+            String source =
+                    isSecure
+                            ? "--token=" + machines.joinToken(1)
+                            : "--from=" + machines.file(1, "etc");
+            machines.setUp(node, "node", "join", source).orThrow();
+        }
+        start(2, 3);
+        awaitHealthy();
+    }
+
+    // ---- servers
+
+    void start(int... nodes) throws Exception {
+        IntStream.of(nodes).forEach(running::add);
+        machines.start(nodes);
+    }
+
+    void kill(int... nodes) throws InterruptedException {
+        for (int node : nodes) {
+            running.remove(node);
+            machines.kill(node);
+        }
+    }
+
+    /** Starts a node that must exit; returns why it did. */
+    String refusal(int node) throws Exception {
+        machines.launch(node);
+        return awaitExit(node);
+    }
+
+    String awaitExit(int node) throws Exception {
+        assertThat(machines.awaitExit(node)).as("the exit code of node %s", node).isEqualTo(1);
+        running.remove(node);
+        return Files.readString(machines.file(node, "errors"));
+    }
+
+    /** Leaves empty directories. */
+    void erase(int node, String... directories) throws IOException {
+        for (String directory : directories) {
+            delete(machines.file(node, directory));
+            Files.createDirectories(machines.file(node, directory));
+        }
+    }
+
+    static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    /** Every replica is in sync, and every node votes. */
+    void awaitHealthy() throws Exception {
+        machines.awaitHealthy(3);
+        Waiting.until(
+                "three nodes vote",
+                Machines.TIMEOUT,
+                () ->
+                        machines.json(1, "node", "list")
+                                .valueStream()
+                                .allMatch(node -> node.path("voter").asBoolean()),
+                () -> machines.log(1));
+    }
+
+    JsonNode await(int node, String... words) throws Exception {
+        Waiting.until(
+                "the node answers",
+                Machines.TIMEOUT,
+                () -> machines.asRoot(node, "volume", "list").exitCode() == 0);
+        return machines.json(node, words);
+    }
+
+    // ---- procedures
+
+    /** Runs the commands under a heading, and returns what they print. */
+    String follow(String heading) throws Exception {
+        return follow(heading, 3);
+    }
+
+    /** The same with another server in the place of node 3. */
+    String follow(String heading, int third) throws Exception {
+        StringBuilder output = new StringBuilder();
+        for (Matcher line : commands(heading)) {
+            String command = line.group(1).replace("192.0.2.3", "192.0.2." + third);
+            int[] nodes =
+                    Stream.of(line.group(2).split(", "))
+                            .mapToInt(Integer::parseInt)
+                            .map(node -> node == 3 ? third : node)
+                            .toArray();
+            if (command.equals("systemctl stop ashlar")) {
+                machines.stop(IntStream.of(nodes).filter(node -> running.remove(node)).toArray());
+            } else if (command.matches(
+                    "(systemctl daemon-reload && )?systemctl (start|enable --now) ashlar")) {
+                start(nodes);
+            } else {
+                for (int node : nodes) {
+                    output.append(confirmed(node, command));
+                }
+            }
+        }
+        return output.toString();
+    }
+
+    private String confirmed(int node, String command) throws Exception {
+        Program.Result result = run(node, command);
+        if (result.errors().contains("pass --yes")) { // there is no terminal to ask on
+            result = run(node, command + " --yes");
+        }
+        String output = result.orThrow().output();
+        if (command.equals("ashlar node token")) {
+            token = output.strip();
+        }
+        return output;
+    }
+
+    /** Runs a command as root on a server. */
+    Program.Result run(int node, String command) throws Exception {
+        String local =
+                command.replaceAll("192\\.0\\.2\\.(\\d):/etc/ashlar", "../machine$1/etc")
+                        .replaceAll("192\\.0\\.2\\.(\\d):", "../machine$1/")
+                        .replace("192.0.2.", NETWORK)
+                        .replace("/etc/ashlar", "etc")
+                        .replace("/srv/ashlar/disk1", "disk")
+                        .replace("TOKEN", token);
+        Map<String, String> environment =
+                Map.of(
+                        "ASHLAR", HOME + "/bin/ashlar",
+                        "ASHLAR_NO_BUILD", "1",
+                        "XDG_CONFIG_HOME", root.resolve("user").toString(),
+                        "MACHINE", machines.file(node, "").toString(),
+                        "OFFSET", Integer.toString(machines.port(node, 0).getPort()));
+        return Program.run(Machines.TIMEOUT, environment, List.of("sh", "-c", SHELL + local));
+    }
+
+    private static List<Matcher> commands(String heading) throws IOException {
+        List<Matcher> commands = procedures().get(heading);
+        assertThat(commands).as(heading).isNotEmpty();
+        return commands;
+    }
+
+    /** The commands of the page, by their heading. */
+    static Map<String, List<Matcher>> procedures() throws IOException {
+        Map<String, List<Matcher>> procedures = new TreeMap<>();
+        String heading = "";
+        for (String line : Files.readAllLines(HOME.resolve("docs/recovery.md"))) {
+            if (line.startsWith("#")) {
+                heading = line.replaceFirst("#+ ", "");
+            } else if (line.startsWith("    ")) {
+                Matcher command = LINE.matcher(line);
+                assertThat(command.matches()).as("says where it runs: %s", line).isTrue();
+                procedures.computeIfAbsent(heading, _ -> new ArrayList<>()).add(command);
+            }
+        }
+        return procedures;
+    }
+
+    // ---- volumes
+
+    /** Returns what it contains: zeros. */
+    byte[] create(String volume, int mebibytes, String... options) throws Exception {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "volume",
+                                "create",
+                                volume,
+                                "--size=" + mebibytes + "MiB",
+                                "--any-host"));
+        words.addAll(List.of(options));
+        machines.asRoot(anyNode(), words.toArray(String[]::new)).orThrow();
+        return new byte[mebibytes << 20];
+    }
+
+    /** Writes random data at random places of a volume and of its expected contents. */
+    void write(String volume, byte[] contents) throws Exception {
+        try (MultipathClient host = attach(volume)) {
+            for (int i = 0; i < PIECES_PER_WRITE; i++) {
+                int offset =
+                        i == 0
+                                ? contents.length - PIECE_BYTES
+                                : random.nextInt((contents.length - PIECE_BYTES) / SECTOR_BYTES)
+                                        * SECTOR_BYTES;
+                byte[] piece = new byte[PIECE_BYTES];
+                random.nextBytes(piece);
+                host.write(offset / SECTOR_BYTES, piece);
+                System.arraycopy(piece, 0, contents, offset, PIECE_BYTES);
+            }
+        }
+    }
+
+    void verify(String volume, byte[] contents) throws Exception {
+        MessageDigest read = MessageDigest.getInstance("SHA-256");
+        try (MultipathClient host = attach(volume)) {
+            assertThat(host.blocks() * SECTOR_BYTES)
+                    .as("the size of %s", volume)
+                    .isEqualTo(contents.length);
+            for (long block = 0; block < host.blocks(); block += PIECE_BYTES / SECTOR_BYTES) {
+                read.update(host.read(block, PIECE_BYTES / SECTOR_BYTES));
+            }
+        }
+        assertThat(read.digest())
+                .as("the checksum of %s", volume)
+                .isEqualTo(MessageDigest.getInstance("SHA-256").digest(contents));
+    }
+
+    /** Whether a host can use a volume now. */
+    boolean isServed(String volume) throws Exception {
+        int lun = await(anyNode(), "volume", "show", volume).path("anyHostLun").asInt();
+        try (MultipathClient host = attach(lun)) {
+            return host.read(0, 1).length > 0;
+        } catch (HardError _) {
+            return false;
+        }
+    }
+
+    private MultipathClient attach(String volume) throws Exception {
+        return attach(await(anyNode(), "volume", "show", volume).path("anyHostLun").asInt());
+    }
+
+    private MultipathClient attach(int lun) throws Exception {
+        String target = machines.json(anyNode(), "status").path("target").asString();
+        return MultipathClient.open(
+                running.stream()
+                        .map(node -> SessionOptions.of(machines.port(node, 3260), target))
+                        .toList(),
+                lun,
+                MultipathOptions.DEFAULT.withGiveUp(Duration.ofMinutes(2)));
+    }
+
+    private int anyNode() {
+        return running.iterator().next();
+    }
+}

@@ -1,0 +1,2 @@
+/** The procedures of docs/recovery.md. */
+package io.ashlar.systemtests.recovery;
