@@ -307,7 +307,8 @@ public final class RecoveryPlan {
                                         nextPool,
                                         positions,
                                         isOpen,
-                                        holds));
+                                        holds,
+                                        old.recovery().asFormer()));
     }
 
     /** The first state of the new generation. */

@@ -5,6 +5,7 @@ import io.ashlar.common.VolumeId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ import java.util.TreeMap;
  * @param isOpen whether the disks may have data that the state does not describe; nothing is freed
  *     then, until an administrator finishes the recovery
  * @param held volumes that hosts do not see, with the reasons
+ * @param former the recovery before it: a node may have been absent since before that one
  */
 public record Recovery(
         long generation,
@@ -31,7 +33,11 @@ public record Recovery(
         int unknownPoolsTo,
         SortedMap<PgId, Position> positions,
         boolean isOpen,
-        SortedMap<VolumeId, Set<Hold>> held) {
+        SortedMap<VolumeId, Set<Hold>> held,
+        Optional<Recovery> former) {
+    /** How many recoveries are remembered. */
+    public static final int HISTORY_MAX = 8;
+
     public static final Recovery NONE =
             new Recovery(
                     0,
@@ -41,7 +47,8 @@ public record Recovery(
                     0,
                     Collections.emptySortedMap(),
                     false,
-                    Collections.emptySortedMap());
+                    Collections.emptySortedMap(),
+                    Optional.empty());
 
     public Recovery {
         positions = Collections.unmodifiableSortedMap(new TreeMap<>(positions));
@@ -63,6 +70,9 @@ public record Recovery(
 
     /** Whether a replica that comes back has writes which the recovered cluster lacks. */
     public boolean lacksWritesOf(Survey.Replica replica) {
+        if (former.isPresent() && former.get().lacksWritesOf(replica)) {
+            return true;
+        }
         Position position = positions.get(replica.group());
         if (position != null) {
             return replica.epoch() < epoch && position.isBehind(replica);
@@ -85,14 +95,30 @@ public record Recovery(
     public Recovery releasing(Collection<VolumeId> volumes) {
         TreeMap<VolumeId, Set<Hold>> left = new TreeMap<>(held);
         volumes.forEach(left::remove);
-        return with(isOpen, left);
+        return with(isOpen, left, former);
     }
 
     public Recovery finished() {
-        return with(false, Collections.emptySortedMap());
+        return with(false, Collections.emptySortedMap(), former);
     }
 
-    private Recovery with(boolean open, SortedMap<VolumeId, Set<Hold>> volumes) {
+    /** What the next recovery remembers of this one and those before it. */
+    public Optional<Recovery> asFormer() {
+        return newest(HISTORY_MAX - 1);
+    }
+
+    private Optional<Recovery> newest(int count) {
+        return count == 0 || generation == 0
+                ? Optional.empty()
+                : Optional.of(
+                        with(
+                                false,
+                                Collections.emptySortedMap(),
+                                former.flatMap(before -> before.newest(count - 1))));
+    }
+
+    private Recovery with(
+            boolean open, SortedMap<VolumeId, Set<Hold>> volumes, Optional<Recovery> before) {
         return new Recovery(
                 generation,
                 stateMillis,
@@ -101,6 +127,7 @@ public record Recovery(
                 unknownPoolsTo,
                 positions,
                 open,
-                volumes);
+                volumes,
+                before);
     }
 }

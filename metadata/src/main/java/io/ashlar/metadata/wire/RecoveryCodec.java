@@ -3,6 +3,7 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.Wire;
+import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Recovery;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -22,6 +24,7 @@ import java.util.TreeMap;
  * stateMillis, 8; epoch, 8; unknownPoolsFrom, 4; unknownPoolsTo, 4; isOpen, 1
  * positions  count, 4; then for each: group, 8; epoch, 8; sequence, 8
  * held       count, 4; then for each: volume, 8; a bit for each reason, 4
+ * the former recovery, likewise
  * </pre>
  */
 final class RecoveryCodec {
@@ -51,12 +54,20 @@ final class RecoveryCodec {
                 .forEach((volume, holds) ->
                         out.writeLong(volume.value())
                                 .writeInt(holds.stream().mapToInt(hold -> 1 << hold.bit()).sum()));
+        write(out, recovery.former().orElse(Recovery.NONE));
     }
 
     static Recovery read(ByteBuf in) {
+        return read(in, Recovery.HISTORY_MAX).orElse(Recovery.NONE);
+    }
+
+    private static Optional<Recovery> read(ByteBuf in, int countMax) {
         long generation = Wire.readLong(in);
         if (generation == 0) {
-            return Recovery.NONE;
+            return Optional.empty();
+        }
+        if (countMax == 0) {
+            throw new WireFormatException("more than " + Recovery.HISTORY_MAX + " recoveries");
         }
         long stateMillis = Wire.readLong(in);
         long epoch = Wire.readLong(in);
@@ -74,8 +85,17 @@ final class RecoveryCodec {
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, HELD_BYTES); i > 0; i--) {
             ControlStateCodec.putNew(held, Fields.readVolume(in), holds(Wire.readInt(in)));
         }
-        return new Recovery(
-                generation, stateMillis, epoch, poolsFrom, poolsTo, positions, isOpen, held);
+        return Optional.of(
+                new Recovery(
+                        generation,
+                        stateMillis,
+                        epoch,
+                        poolsFrom,
+                        poolsTo,
+                        positions,
+                        isOpen,
+                        held,
+                        read(in, countMax - 1)));
     }
 
     private static Set<Hold> holds(int bits) {

@@ -212,6 +212,20 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void aNodeThatWasAbsentThroughSeveralRecoveriesIsStillKnownToBeNewer() {
+        ControlState state = plan(survey(1, replica(1, GROUP, epoch, 10))).state();
+        Replica absent = replica(2, GROUP, epoch + 1, 11);
+        for (int count = 2; count <= Recovery.HISTORY_MAX + 1; count++) {
+            assertThat(state.recovery().lacksWritesOf(absent))
+                    .as("before recovery %s", count)
+                    .isTrue();
+            Replica own = replica(1, GROUP, state.recovery().epoch() + 1, 100L * count);
+            state = plan(state, false, survey(1, own)).state();
+            assertThat(state.recovery().lacksWritesOf(own)).isFalse();
+        }
+    }
+
+    @Test
     void unknownLayersAreReadAndNeverWrittenAgain() {
         RecoveryPlan plan =
                 plan(

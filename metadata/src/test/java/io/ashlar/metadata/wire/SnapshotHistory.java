@@ -455,7 +455,11 @@ final class SnapshotHistory {
     private static Snapshot withRecovery(Snapshot snapshot) {
         var positions = new TreeMap<>(Map.of(new PgId(1, 0), new Recovery.Position(3, 4)));
         var held = new TreeMap<>(Map.of(new VolumeId(1), Set.of(Hold.GROWN, Hold.LOST_WRITES)));
-        var recovery = new Recovery(2000, 1000, 2001, 5, 1029, positions, true, held);
+        var recovery =
+                new Recovery(2000, 1000, 2001, 5, 1029, positions, true, held, Optional.empty());
+        recovery =
+                new Recovery(
+                        3000, 2500, 3001, 1029, 2053, positions, true, held, recovery.asFormer());
         return new Snapshot(snapshot.state().withRecovery(recovery), snapshot.sessions());
     }
 }
