@@ -28,6 +28,7 @@
     <module>iscsi-frontend</module>
     <module>nvmeof-frontend</module>
     <module>simulation</module>
+    <module>console</module>
     <module>node</module>
     <module>cli</module>
     <module>benchmarks</module>
@@ -54,14 +55,17 @@
     <jucx.version>1.15.0</jucx.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.2.18.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <selenium.version>4.55.0</selenium.version>
     <slf4j.version>2.0.18</slf4j.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
+    <uplot.version>1.6.30</uplot.version>
 
     <!-- Build tools -->
     <errorprone.version>2.50.0</errorprone.version>
@@ -101,6 +105,7 @@
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-volume</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-iscsi-frontend</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-nvmeof-frontend</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-simulation</artifactId><version>${project.version}</version></dependency>

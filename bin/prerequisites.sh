@@ -11,6 +11,7 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # Packages that one suite needs. They are installed only for that suite, and for a test that is
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
+    [lint]=npm
     [interfaces]="chromium-driver prometheus"
 )
 
@@ -24,6 +25,8 @@ TEST_ARGUMENTS=("$@")
 UNMET_TAGS=()
 
 is_available() {
+    # Node.js from other sources includes npm, and conflicts with Debian's package of it.
+    [ "$1" != npm ] || ! command -v npm > /dev/null || return 0
     dpkg-query -W -f '${db:Status-Status}' "$1" 2> /dev/null | grep -qx installed
 }
 

@@ -410,9 +410,12 @@ final class DevCluster {
             out.printf("  volume   %s, LUN %s, any host may attach it%n", VOLUME, LUN);
         }
         boolean isSecure = security.isSecure();
+        String urls = settings.apiUrls().replace("http:", isSecure ? "https:" : "http:");
+        out.printf("  api      %s%n", urls);
         out.printf(
-                "  api      %s%n%n",
-                settings.apiUrls().replace("http:", isSecure ? "https:" : "http:"));
+                "  console  %s/%s%n%n",
+                urls.split(",", 2)[0],
+                isSecure ? " (log in with the token in " + security.loginFile() + ")" : "");
         if (isSecure) {
             out.printf("For other commands of 'ashlar':%n");
             out.printf(

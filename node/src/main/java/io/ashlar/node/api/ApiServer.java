@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HTTP around {@link AdminApi}, with a virtual thread for each connection. A secure node speaks
- * HTTPS, and authenticates a request before it reads its body. Requests that a browser sends for a
- * web page are refused.
+ * HTTPS, and authenticates a request before it reads its body. It also serves the web console;
+ * requests that a browser sends for any other web page are refused.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
@@ -117,6 +117,14 @@ public final class ApiServer implements AutoCloseable {
     private void answer(ServerRequest request, ServerResponse response) {
         String method = request.prologue().method().text();
         String path = ApiPath.of(request.path().rawPath(), request.path().path());
+        Optional<ApiResponse> file =
+                isRead(method) && !request.content().hasEntity()
+                        ? ConsoleFiles.get(path, header(request, HeaderNames.IF_NONE_MATCH))
+                        : Optional.empty();
+        if (file.isPresent()) {
+            send(response, method, file.get());
+            return;
+        }
         Caller caller;
         try {
             caller = api.authenticate(presented(request));
@@ -154,8 +162,8 @@ public final class ApiServer implements AutoCloseable {
                             403,
                             new ClusterSchemas.Failure(
                                     "forbidden",
-                                    "the request comes from a web page or names a foreign host",
-                                    "use 'ashlar' or a program, and the node's IP address"));
+                                    "the request comes from another site's web page or names a foreign host",
+                                    "use the console, 'ashlar' or a program, with the node's IP address"));
         } else if (request.headers().contentLength().orElse(0) > bodyBytesMax) {
             request.content().consume();
             answer = tooLarge(bodyBytesMax);
@@ -189,14 +197,18 @@ public final class ApiServer implements AutoCloseable {
                                             caller,
                                             header(request, KEY_HEADER)));
         }
-        boolean isRead = method.equals("GET") || method.equals("HEAD");
-        boolean isSeen = bodyBytesMax == BODY_BYTES_MAX && !isRead;
+        boolean isSeen = bodyBytesMax == BODY_BYTES_MAX && !isRead(method);
         audit(caller, isSeen, method, path, answer.status(), clock.nanos() - begun);
         send(response, method, answer);
     }
 
+    private static boolean isRead(String method) {
+        return method.equals("GET") || method.equals("HEAD");
+    }
+
     private static void send(ServerResponse response, String method, ApiResponse answer) {
         response.status(answer.status());
+        response.header("X-Content-Type-Options", "nosniff");
         answer.headers().forEach((name, value) -> response.header(name, value));
         if (answer.body().length > 0) {
             response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
@@ -246,11 +258,16 @@ public final class ApiServer implements AutoCloseable {
     }
 
     /**
-     * A web page can make a browser send requests here, but cannot hide that. DNS rebinding shows
-     * in the host name; it gains nothing against a secure API, which may have any name.
+     * A foreign page can make a browser send requests here, but cannot hide that. DNS rebinding
+     * shows in the host name; it gains nothing against a secure API, which may have any name.
      */
     private boolean isForged(ServerRequest request) {
-        if (request.headers().contains(HeaderNames.ORIGIN)
+        String scheme = api.security().isPresent() ? "https://" : "http://";
+        String ownOrigin = scheme + header(request, HeaderNames.HOST);
+        if (!request.headers()
+                        .first(HeaderNames.ORIGIN)
+                        .orElse(ownOrigin)
+                        .equalsIgnoreCase(ownOrigin)
                 || header(request, FETCH_SITE_HEADER).matches("cross-site|same-site")) {
             return true;
         }

@@ -101,6 +101,47 @@ class ApiServerTest {
         }
     }
 
+    /** Protects an open cluster: only its own console may change it, and not by DNS rebinding. */
+    @Test
+    void takesChangesOnlyFromItsOwnOrigin() throws Exception {
+        String own = "127.0.0.1:" + server.port();
+        String rebound = "example.org:" + server.port();
+        assertThat(createFromPage(rebound, "http://" + rebound)).contains(" 403 ");
+        for (String origin :
+                List.of(
+                        "null",
+                        "",
+                        "http://127.0.0.1:1",
+                        "https://" + own,
+                        "http://" + own + "0")) {
+            assertThat(createFromPage(own, origin)).as(origin).contains(" 403 ");
+        }
+        assertThat(fixture.metadata.state().volumeNamed("db")).isEmpty();
+        assertThat(createFromPage(own, "http://" + own)).startsWith("HTTP/1.1 201");
+    }
+
+    private String createFromPage(String host, String origin) throws IOException {
+        String body = "{\"name\": \"db\", \"size\": \"1MiB\"}";
+        return raw(
+                "POST /v1/volumes HTTP/1.0\r\nHost: %s\r\nOrigin: %s\r\nContent-Length: %d\r\n\r\n%s"
+                        .formatted(host, origin, body.length(), body));
+    }
+
+    /** Protects links to the console from other sites, which must not be able to frame it. */
+    @Test
+    void servesTheConsoleWithAStrictPolicy() throws Exception {
+        HttpResponse<String> page = send(to("/").header("Sec-Fetch-Site", "cross-site"));
+        assertThat(page.body()).contains("<title>Ashlar</title>");
+        assertThat(page.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+        assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
+                .contains("default-src 'none'", "frame-ancestors 'none'")
+                .doesNotContain("unsafe", "*", "http");
+        String tag = page.headers().firstValue("ETag").orElseThrow();
+        assertThat(send(to("/").header("If-None-Match", tag)).statusCode()).isEqualTo(304);
+        assertThat(send(to("/console/main.js").header("If-None-Match", tag)).statusCode())
+                .isEqualTo(200);
+    }
+
     /** What comes back for these bytes, until the node closes the connection. */
     private String raw(String request) throws IOException {
         try (Socket socket = new Socket("127.0.0.1", server.port())) {

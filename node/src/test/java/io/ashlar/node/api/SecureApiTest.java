@@ -245,6 +245,19 @@ class SecureApiTest {
     }
 
     @Test
+    void theConsoleLoadsWithoutATokenAndItsRequestsNeedOne() throws Exception {
+        assertThat(send("", "GET", "/", null).statusCode()).isEqualTo(200);
+        assertThat(send("", "POST", "/", null).statusCode()).isEqualTo(401);
+        String own = "https://127.0.0.1:" + server.port();
+        assertRefused(send("", "GET", "/v1/identity", null, "Origin", own), 401, "no token");
+        json(send(ROOT, "GET", "/v1/identity", null, "Origin", own));
+        assertRefused(
+                send(ROOT, "GET", "/v1/identity", null, "Origin", "https://example.org"),
+                403,
+                "another site");
+    }
+
+    @Test
     void aCallerLearnsItsOwnRole() throws Exception {
         for (String role : ROLES) {
             JsonNode identity =

@@ -1,0 +1,61 @@
+// Forms that create, clone and delete snapshots.
+
+/** @import { CloneVolume, CreateSnapshot, Snapshot } from "contract" */
+import { openForm, selectField, textField } from "../components/form.js";
+import { path } from "../core/api.js";
+import { time } from "../core/format.js";
+import { html } from "../core/libraries.js";
+import { volumeLink } from "../core/router.js";
+
+/** @param {string} volume */
+export function createSnapshot(volume) {
+  openForm({
+    title: `Snapshot ${volume}`,
+    content: textField("Snapshot name", "name", {
+      value: time(Date.now()).replace(" ", "-").replaceAll(":", ""),
+      hint: "The snapshot is instant, and hosts can keep writing.",
+    }),
+    submit: "Create snapshot",
+    change: ({ name }) => ({
+      method: "POST",
+      url: "/v1/snapshots",
+      body: /** @satisfies {CreateSnapshot} */ ({ volumes: [volume], name }),
+    }),
+    confirmation: ({ name }) => `Created snapshot ${volume}@${name}.`,
+  });
+}
+
+/**
+ * @param {string} volume
+ * @param {Snapshot[]} snapshots to choose from; the first is preselected
+ */
+export function cloneSnapshot(volume, snapshots) {
+  const choices = snapshots.map(({ name, created }) => ({ value: name, text: `${name} (${time(created)})` }));
+  openForm({
+    title: `Clone ${volume}`,
+    content: [
+      textField("Name of the clone", "name", { hint: "It is writable at once, and shares unchanged data." }),
+      selectField("From snapshot", "snapshot", choices),
+    ],
+    submit: "Clone",
+    change: ({ name, snapshot }) => ({
+      method: "POST",
+      url: path`/v1/volumes/${volume}/snapshots/${snapshot}/clone`,
+      body: /** @satisfies {CloneVolume} */ ({ name }),
+    }),
+    confirmation: ({ name, snapshot }) => `Cloned ${volume}@${snapshot} as ${name}.`,
+    next: ({ name }) => volumeLink(name),
+  });
+}
+
+/** @param {Snapshot} snapshot */
+export function deleteSnapshot({ volume, name, created }) {
+  openForm({
+    title: `Delete ${volume}@${name}`,
+    content: html`<p>The volume's state of ${time(created)} will be lost. This cannot be undone.</p>`,
+    submit: "Delete",
+    isDestructive: true,
+    change: () => ({ method: "DELETE", url: path`/v1/volumes/${volume}/snapshots/${name}` }),
+    confirmation: () => `Deleted snapshot ${volume}@${name}.`,
+  });
+}

@@ -1,0 +1,71 @@
+// What surrounds every page: navigation, the cluster's health, and the state of the connection.
+
+/** @import { Route, Section } from "../core/router.js" */
+/** @import { Session } from "../core/session.js" */
+import { time } from "../core/format.js";
+import { html, keyed, nothing } from "../core/libraries.js";
+import { logOut } from "../core/session.js";
+import { otherTheme, toggleTheme } from "../core/theme.js";
+import { toast } from "./toast.js";
+
+export function brand() {
+  return html`<span class="brand"><img src="/console/icon.svg" alt="" width="26" height="26">Ashlar</span>`;
+}
+
+/**
+ * @param {Section[]} sections
+ * @param {Route} route
+ */
+export function shell(sections, route) {
+  const { session } = route;
+  const { token, role } = session.identity;
+  const node = session.local.data?.node;
+  return html`<header>
+      <div class="header-row">
+        ${brand()}
+        <nav aria-label="Sections">
+          ${sections.map(
+            (section) =>
+              html`<a href="#/${section.id}" aria-current=${section === route.section ? "page" : nothing}>${section.title}</a>`,
+          )}
+        </nav>
+        <span class="identity">${token ? `${token} (${role})` : "Open cluster"}${node ? ` on node ${node}` : ""}</span>
+        <button type="button" class="theme" aria-label="Use the ${otherTheme()} theme" title="Use the ${otherTheme()} theme" @click=${toggleTheme}></button>
+        ${token ? html`<button type="button" @click=${() => logOut()}>Log out</button>` : nothing}
+      </div>
+    </header>
+    ${banner(session)}
+    <main class=${session.isReachable ? nothing : "stale"}>${keyed(route, route.render())}</main>
+    ${toast()}`;
+}
+
+/** @param {Session} session */
+function banner(session) {
+  const { data, time: lastContact } = session.local;
+  const node = data ? `Node ${data.node}` : "This node";
+  if (!session.isReachable) {
+    return html`<p class="banner" role="alert">
+      <strong>${node} does not respond.</strong>
+      ${lastContact ? `This page shows the state of ${time(lastContact)}.` : nothing} The console keeps trying.
+      ${otherConsoles(session)}
+    </p>`;
+  }
+  if (!session.hasQuorum) {
+    return html`<p class="banner" role="alert">
+      <strong>${node} has no quorum.</strong> It has no contact with a Raft leader, so it cannot change anything and
+      may show an outdated state. Start the nodes that are down, or check the network. ${otherConsoles(session)}
+    </p>`;
+  }
+  return nothing;
+}
+
+/** @param {Session} session */
+function otherConsoles({ nodes, local }) {
+  const links = (nodes.data ?? [])
+    .filter((node) => node.id !== local.data?.node)
+    .slice(0, 4)
+    .map(
+      ({ id, addresses }) => html` <a href="${location.protocol}//${addresses.api}/${location.hash}">node ${id}</a>`,
+    );
+  return links.length > 0 ? html`Other consoles:${links}` : nothing;
+}

@@ -1,0 +1,155 @@
+// A table with search, sorting and paging. Only the rows of one page are in the DOM.
+
+import { number } from "../core/format.js";
+import { html, nothing, repeat } from "../core/libraries.js";
+import { update } from "../core/rendering.js";
+import { placeholder } from "./widgets.js";
+
+const COLLATOR = new Intl.Collator("en", { numeric: true });
+
+/**
+ * @template Row
+ * @typedef {object} Column
+ * @property {string} title
+ * @property {(row: Row) => unknown} cell
+ * @property {(row: Row) => string | number} [sortKey]
+ * @property {"number" | "time" | "text" | "buttons"} [kind] decides its alignment and its width on a phone
+ */
+
+/**
+ * @template Row
+ * @typedef {object} TableDefinition
+ * @property {string} noun what the rows are, in the plural
+ * @property {Column<Row>[]} columns
+ * @property {(row: Row) => string | number} key
+ * @property {(row: Row) => string} [searchText]
+ * @property {number} [pageRows]
+ * @property {string} [empty] shown instead of a table without rows
+ */
+
+/** @template Row */
+export class Table {
+  #definition;
+  #query = "";
+  #page = 0;
+  /** @type {Column<Row> | undefined} */
+  #sortColumn;
+  #isDescending = false;
+
+  /** @param {TableDefinition<Row>} definition */
+  constructor(definition) {
+    this.#definition = { pageRows: 25, empty: `No ${definition.noun}.`, ...definition };
+  }
+
+  /** @param {Row[]} all in the order that they have until the user sorts them */
+  render(all) {
+    const { noun, pageRows, empty } = this.#definition;
+    if (all.length === 0) {
+      return placeholder(empty);
+    }
+    const rows = this.#sorted(this.#matching(all));
+    const pageCount = Math.max(1, Math.ceil(rows.length / pageRows));
+    this.#page = Math.min(this.#page, pageCount - 1);
+    const first = this.#page * pageRows;
+    const shown = rows.slice(first, first + pageRows);
+    const range = `${number(first + 1)}–${number(first + shown.length)} of ${number(rows.length)}`;
+    return html`<div class="table-tools">${this.#search()}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
+      ${shown.length > 0 ? this.#table(shown) : placeholder(`No ${noun} match the search.`)}`;
+  }
+
+  /** @param {Row[]} rows */
+  #matching(rows) {
+    const { searchText } = this.#definition;
+    const terms = this.#query.toLowerCase().split(/\s+/).filter(Boolean);
+    if (!searchText || terms.length === 0) {
+      return rows;
+    }
+    return rows.filter((row) => {
+      const text = searchText(row).toLowerCase();
+      return terms.every((term) => text.includes(term));
+    });
+  }
+
+  /** @param {Row[]} rows */
+  #sorted(rows) {
+    const sortKey = this.#sortColumn?.sortKey;
+    const sign = this.#isDescending ? -1 : 1;
+    return sortKey ? rows.toSorted((a, b) => sign * compare(sortKey(a), sortKey(b))) : rows;
+  }
+
+  #search() {
+    const { noun, searchText } = this.#definition;
+    /** @param {{ target: HTMLInputElement }} event */
+    const onInput = ({ target }) => {
+      this.#query = target.value;
+      this.#show(0);
+    };
+    const label = `Search ${noun}`;
+    return searchText
+      ? html`<input type="search" aria-label=${label} placeholder=${label} .value=${this.#query} @input=${onInput}>`
+      : nothing;
+  }
+
+  /**
+   * @param {string} range
+   * @param {number} pageCount
+   */
+  #pager(range, pageCount) {
+    /**
+     * @param {string} text
+     * @param {number} page
+     */
+    const button = (text, page) => {
+      const exists = page >= 0 && page < pageCount;
+      // A disabled button would lose the focus.
+      return html`<button type="button" aria-disabled=${!exists} @click=${() => exists && this.#show(page)}>${text}</button>`;
+    };
+    return html`<div class="pager" role="group" aria-label="Pages of ${this.#definition.noun}">
+      <span aria-live="polite">${range}</span>${button("Previous", this.#page - 1)}${button("Next", this.#page + 1)}
+    </div>`;
+  }
+
+  /** @param {number} page */
+  #show(page) {
+    this.#page = page;
+    update();
+  }
+
+  /** @param {Row[]} rows */
+  #table(rows) {
+    const { noun, columns, key } = this.#definition;
+    /** @param {Row} row */
+    const cells = (row) =>
+      columns.map(({ title, kind, cell }) => html`<td class=${kind ?? nothing} data-title=${title}>${cell(row)}</td>`);
+    return html`<div class="table-frame">
+      <table class="rows" aria-label=${noun}>
+        <thead><tr>${columns.map((column) => this.#header(column))}</tr></thead>
+        <tbody>${repeat(rows, key, (row) => html`<tr>${cells(row)}</tr>`)}</tbody>
+      </table>
+    </div>`;
+  }
+
+  /** @param {Column<Row>} column */
+  #header(column) {
+    const isSorted = column === this.#sortColumn;
+    const order = this.#isDescending ? "descending" : "ascending";
+    const sort = () => {
+      this.#isDescending = isSorted ? !this.#isDescending : column.kind === "number";
+      this.#sortColumn = column;
+      this.#show(0);
+    };
+    return html`<th scope="col" class=${column.kind ?? nothing} aria-sort=${isSorted ? order : nothing}>
+      ${column.sortKey ? html`<button type="button" @click=${sort}>${column.title}</button>` : html`<span>${column.title}</span>`}
+    </th>`;
+  }
+}
+
+/**
+ * Numbers by value, and text so that vm-2 comes before vm-10.
+ *
+ * @param {string | number} a
+ * @param {string | number} b
+ */
+export function compare(a, b) {
+  return typeof a === "number" && typeof b === "number" ? a - b : COLLATOR.compare(String(a), String(b));
+}

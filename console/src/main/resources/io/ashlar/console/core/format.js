@@ -1,0 +1,90 @@
+// Numbers, sizes and times as text.
+
+const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+const ABSENT = "–";
+const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
+const THREE_DIGITS = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
+
+/** @typedef {number | null | undefined} Quantity */
+
+/** @param {Quantity} value */
+export function number(value) {
+  return value == null ? ABSENT : (value < 100 ? THREE_DIGITS : WHOLE).format(value);
+}
+
+/**
+ * @param {number} value
+ * @param {string} noun in the singular
+ */
+export function count(value, noun) {
+  return `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+}
+
+/** @param {Quantity} value */
+export function bytes(value) {
+  if (value == null) {
+    return ABSENT;
+  }
+  const power = Math.max(
+    0,
+    UNITS.findLastIndex((_, index) => value >= 1024 ** index),
+  );
+  return `${number(value / 1024 ** power)} ${UNITS[power]}`;
+}
+
+/**
+ * A size without rounding, as the API parses it.
+ *
+ * @param {number} value
+ */
+export function exactBytes(value) {
+  const power = UNITS.findLastIndex((_, index) => value % 1024 ** index === 0);
+  return `${value / 1024 ** power} ${UNITS[power]}`;
+}
+
+/** @param {Quantity} value */
+export function bytesPerSecond(value) {
+  return value == null ? ABSENT : `${bytes(value)}/s`;
+}
+
+/** @param {Quantity} value */
+export function millis(value) {
+  return value == null ? ABSENT : `${number(value)} ms`;
+}
+
+/**
+ * In the browser's time zone, such as 2026-03-01 14:05:09.
+ *
+ * @param {string | number | null | undefined} instant
+ */
+export function time(instant) {
+  if (instant == null) {
+    return ABSENT;
+  }
+  const date = new Date(instant);
+  const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return shifted.toISOString().slice(0, 19).replace("T", " ");
+}
+
+/**
+ * A constant of the API, such as MOVE_POOL, as words.
+ *
+ * @param {string} constant
+ */
+export function words(constant) {
+  return capitalized(constant.toLowerCase().replaceAll("_", " "));
+}
+
+/**
+ * A message of the API as a sentence.
+ *
+ * @param {string} text
+ */
+export function sentence(text) {
+  return capitalized(text) + (/[.!?]$/.test(text) ? "" : ".");
+}
+
+/** @param {string} text */
+function capitalized(text) {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

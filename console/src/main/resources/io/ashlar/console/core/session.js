@@ -1,0 +1,92 @@
+// Who is logged in, and what every page needs to know of the node that serves the console.
+
+/** @import { Identity, Local, Node } from "contract" */
+/** @import { Resource } from "./polling.js" */
+import { ApiError, onUnauthenticated, request, token } from "./api.js";
+import { Poller } from "./polling.js";
+import { update } from "./rendering.js";
+
+/** A node describes itself without asking others, so one that takes this long hangs or is cut off. */
+const LOCAL_TIMEOUT_MILLIS = 8000;
+const NODES_PAUSE_MILLIS = 60_000;
+
+export class Session {
+  #poller = new Poller();
+  /** @type {Resource<Local>} */
+  local = this.#poller.poll("/v1/local", { timeoutMillis: LOCAL_TIMEOUT_MILLIS });
+  /** @type {Resource<Node[]>} only for their addresses, in case this node fails */
+  nodes = this.#poller.poll("/v1/nodes", { pauseMillis: NODES_PAUSE_MILLIS });
+
+  /** @param {Identity} identity */
+  constructor(identity) {
+    this.identity = identity;
+  }
+
+  get isReachable() {
+    return this.local.error?.code !== "unreachable";
+  }
+
+  get hasQuorum() {
+    return this.local.data?.inTouch !== false;
+  }
+
+  /** Why no change can be made now, if so. Every change that the console offers needs the role operator. */
+  get readOnlyReason() {
+    if (this.identity.role === "viewer") {
+      return "This token is read-only";
+    }
+    if (!this.isReachable) {
+      return "The node does not respond";
+    }
+    return this.hasQuorum ? undefined : "The node has no quorum";
+  }
+
+  close() {
+    this.#poller.close();
+  }
+}
+
+/** @type {{ session?: Session, error?: ApiError, isPending: boolean }} */
+export const login = { isPending: false };
+
+/** Continues the tab's login. An open cluster serves HTTP and needs none. */
+export async function resume() {
+  if (token.get() !== null || location.protocol === "http:") {
+    await identify();
+  }
+}
+
+/** @param {string} secret */
+export async function logIn(secret) {
+  if (/[^!-~]/.test(secret)) {
+    logOut(new ApiError("invalid", "the token has a character that no token has", "paste only the token"));
+    return;
+  }
+  token.set(secret);
+  await identify();
+}
+
+/** @param {ApiError} [error] the reason, unless the user chose to */
+export function logOut(error) {
+  token.clear();
+  login.session?.close();
+  login.session = undefined;
+  login.error = error;
+  update();
+}
+
+async function identify() {
+  login.isPending = true;
+  login.error = undefined;
+  update();
+  try {
+    login.session = new Session(await request("GET", "/v1/identity"));
+  } catch (error) {
+    login.error ??= ApiError.of(error);
+  }
+  login.isPending = false;
+  update();
+}
+
+// The API's own remedy is meant for the command line.
+onUnauthenticated(({ code, message }) => logOut(new ApiError(code, message, "log in with a valid token")));

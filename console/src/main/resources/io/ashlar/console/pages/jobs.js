@@ -1,0 +1,66 @@
+// Long-running work: drains, rebuilds, scrubs and moves.
+
+/** @import { Job } from "contract" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { Table } from "../components/table.js";
+import { bar, loaded, pageHeading, stateBadge, volumeAnchor } from "../components/widgets.js";
+import { number, sentence, time, words } from "../core/format.js";
+import { html, nothing } from "../core/libraries.js";
+
+/** @type {Table<Job>} */
+const table = new Table({
+  noun: "jobs",
+  empty: "No jobs. Rebuilds, rebalancing, drains, scrubs and moves between pools appear here.",
+  key: (job) => job.id,
+  searchText: (job) => `${job.id} ${kind(job)} ${job.state} ${job.volume ?? ""} ${job.startedBy} ${job.note ?? ""}`,
+  columns: [
+    { title: "Job", cell: (job) => html`<strong>${kind(job)}</strong><small>Job ${job.id}</small>`, sortKey: kind },
+    { title: "Subject", cell: subject },
+    { title: "State", cell: (job) => stateBadge(job.state), sortKey: (job) => job.state },
+    { title: "Progress", kind: "text", cell: progress },
+    {
+      title: "Started",
+      kind: "time",
+      cell: (job) => html`${time(job.started)}<small>${job.startedBy}</small>`,
+      sortKey: (job) => job.started,
+    },
+    { title: "Ended", kind: "time", cell: (job) => time(job.ended) },
+  ],
+});
+
+/** @type {Page} */
+export function jobsPage({ poller }) {
+  /** @type {Resource<Job[]>} */
+  const jobs = poller.poll("/v1/jobs");
+  return () =>
+    html`${pageHeading("Jobs")}
+      <div class="card">${loaded(jobs, (all) => table.render(all.toSorted(openThenNewest)))}</div>`;
+}
+
+/**
+ * @param {Job} a
+ * @param {Job} b
+ */
+function openThenNewest(a, b) {
+  return Number(Boolean(a.ended)) - Number(Boolean(b.ended)) || b.id - a.id;
+}
+
+/** @param {Job} job */
+function kind(job) {
+  return job.deep ? "Deep scrub" : words(job.kind);
+}
+
+/** @param {Job} job */
+function subject({ volume, pool, node }) {
+  if (volume) {
+    return html`${volumeAnchor(volume)}${pool ? ` to pool ${pool}` : nothing}`;
+  }
+  return node ? `Node ${node}` : "Cluster";
+}
+
+/** @param {Job} job */
+function progress({ done, total, unit, note }) {
+  return html`${number(done)} of ${number(total)} ${unit}${bar(done, total)}
+  ${note ? html`<small>${sentence(note)}</small>` : nothing}`;
+}

@@ -1,0 +1,96 @@
+// The nodes and their disks.
+
+/** @import { Device, Node } from "contract" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { Table } from "../components/table.js";
+import { badge, bar, card, loaded, pageHeading } from "../components/widgets.js";
+import { bytes, number, sentence, words } from "../core/format.js";
+import { html, nothing } from "../core/libraries.js";
+
+/** @typedef {{ node: Node, device: Device }} Disk */
+
+/** @type {Table<Node>} */
+const nodesTable = new Table({
+  noun: "nodes",
+  key: (node) => node.id,
+  columns: [
+    { title: "Node", cell: (node) => html`<strong>Node ${node.id}</strong>`, sortKey: (node) => node.id },
+    { title: "State", cell: nodeState, sortKey: (node) => Number(node.up) },
+    { title: "Raft", cell: (node) => (node.leader ? "Leader" : node.voter ? "Voter" : "No vote") },
+    { title: "Failure domain", cell: (node) => node.failureDomain, sortKey: (node) => node.failureDomain },
+    { title: "Version", cell: (node) => node.build?.software ?? "Unknown" },
+    { title: "Portals", kind: "text", cell: portals },
+    { title: "Volumes owned", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
+    { title: "Primaries", kind: "number", cell: (node) => number(node.primaries), sortKey: (node) => node.primaries },
+    { title: "Replicas", kind: "number", cell: (node) => number(node.replicas), sortKey: (node) => node.replicas },
+  ],
+});
+
+/** @type {Table<Disk>} */
+const disksTable = new Table({
+  noun: "disks",
+  key: ({ node, device }) => `${node.id} ${device.id}`,
+  searchText: ({ node, device }) => `node${node.id} ${device.id} ${device.directory ?? ""} ${device.failure ?? ""}`,
+  columns: [
+    {
+      title: "Disk",
+      kind: "text",
+      cell: ({ device }) => html`${device.directory}<small><code>${device.id}</code></small>`,
+    },
+    { title: "Node", cell: ({ node }) => `Node ${node.id}`, sortKey: ({ node }) => node.id },
+    { title: "State", cell: diskState },
+    {
+      title: "Used",
+      kind: "text",
+      cell: usage,
+      sortKey: ({ device }) => (device.usedBytes ?? 0) / (device.capacityBytes || 1),
+    },
+  ],
+});
+
+/** @type {Page} */
+export function nodesPage({ poller }) {
+  /** @type {Resource<Node[]>} */
+  const nodes = poller.poll("/v1/nodes");
+  return () =>
+    html`${pageHeading("Nodes and disks")}
+    ${loaded(nodes, (all) => [
+      card("Nodes", nodesTable.render(all)),
+      card("Disks", disksTable.render(all.flatMap((node) => node.devices.map((device) => ({ node, device }))))),
+    ])}`;
+}
+
+/** @param {Node} node */
+function nodeState({ up, inTouch, adminState, obstacle }) {
+  const liveness = !up ? badge("Down", "critical") : inTouch ? badge("Up", "good") : badge("No quorum", "critical");
+  return html`${liveness} ${adminState === "ACTIVE" ? nothing : badge(words(adminState), "info")}
+  ${obstacle ? html`<small>${sentence(obstacle)}</small>` : nothing}`;
+}
+
+/** @param {Node} node */
+function portals({ addresses: { iscsiPortals, nvmePortals } }) {
+  return html`<div>iSCSI ${iscsiPortals.join(", ")}</div>
+    ${nvmePortals.length > 0 ? html`<div>NVMe ${nvmePortals.join(", ")}</div>` : nothing}`;
+}
+
+/** @param {Disk} disk */
+function diskState({ device }) {
+  if (device.failure) {
+    return html`${badge("Failed", "critical")}<small>${sentence(device.failure)}</small>`;
+  }
+  if (device.writable == null) {
+    return badge("Unknown", "neutral");
+  }
+  if (!device.writable) {
+    return badge("Full", "critical");
+  }
+  return device.nearlyFull ? badge("Nearly full", "warning") : badge("Healthy", "good");
+}
+
+/** @param {Disk} disk */
+function usage({ device: { usedBytes, capacityBytes, nearlyFull } }) {
+  return usedBytes == null || capacityBytes == null
+    ? bytes(null)
+    : html`${bytes(usedBytes)} of ${bytes(capacityBytes)}${bar(usedBytes, capacityBytes, nearlyFull ? "warning" : "info")}`;
+}

@@ -1,0 +1,104 @@
+// The cluster at a glance: health, capacity and I/O.
+
+/** @import { Activity, Capacity, PoolCapacity, Status } from "contract" */
+/** @import { Rates } from "../core/activity.js" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { activityCharts } from "../components/charts.js";
+import { Table } from "../components/table.js";
+import { bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
+import { clusterHistory, pollClusterActivity, rates } from "../core/activity.js";
+import { bytes, bytesPerSecond, millis, number } from "../core/format.js";
+import { html } from "../core/libraries.js";
+
+const BUSIEST_COUNT = 5;
+const CAPACITY_PAUSE_MILLIS = 30_000;
+
+/** @type {Table<PoolCapacity>} */
+const poolsTable = new Table({
+  noun: "pools",
+  pageRows: 10,
+  key: (pool) => pool.name,
+  columns: [
+    { title: "Pool", cell: (pool) => pool.name },
+    { title: "Replicas", kind: "number", cell: (pool) => pool.replicas },
+    { title: "Used, raw", kind: "number", cell: (pool) => bytes(pool.usedBytes) },
+    { title: "Free for hosts", kind: "number", cell: (pool) => bytes(pool.leftBytes) },
+  ],
+});
+
+/** @type {Table<Rates & { name: string }>} */
+const busiestTable = new Table({
+  noun: "busiest volumes",
+  empty: "No host is reading or writing.",
+  key: (row) => row.name,
+  columns: [
+    { title: "Volume", cell: (row) => volumeAnchor(row.name) },
+    { title: "IOPS", kind: "number", cell: (row) => number(row.iops) },
+    { title: "Throughput", kind: "number", cell: (row) => bytesPerSecond(row.bytesPerSecond) },
+    { title: "Latency", kind: "number", cell: (row) => millis(row.latencyMillis) },
+  ],
+});
+
+/** @type {Page} */
+export function overviewPage({ poller }) {
+  /** @type {Resource<Status>} */
+  const status = poller.poll("/v1/status");
+  /** @type {Resource<Capacity>} */
+  const capacity = poller.poll("/v1/capacity", { pauseMillis: CAPACITY_PAUSE_MILLIS });
+  const activity = pollClusterActivity(poller);
+  return () =>
+    html`${pageHeading("Overview")} ${loaded(status, tiles)}
+      ${card("I/O of all volumes", activityCharts(clusterHistory))}
+      <div class="columns">
+        ${card("Busiest volumes", loaded(activity, busiest))}
+        ${card(
+          "Pools",
+          loaded(capacity, ({ pools }) => poolsTable.render(pools)),
+        )}
+      </div>`;
+}
+
+/** @param {Status} status */
+function tiles({ nodes, volumes, placementGroups: groups, space, leader }) {
+  const upCount = nodes.filter((node) => node.up).length;
+  const provisioned = volumes.reduce((sum, volume) => sum + volume.bytes, 0);
+  const groupsTone = groups.unavailable > 0 ? "critical" : groups.degraded > 0 ? "warning" : "good";
+  return html`<dl class="tiles">
+    ${tile(
+      "Nodes up",
+      `${upCount} of ${nodes.length}`,
+      leader ? `Node ${leader} is the Raft leader` : "No Raft leader",
+      bar(upCount, nodes.length, upCount < nodes.length ? "warning" : "good"),
+    )}
+    ${tile(
+      "Healthy groups",
+      `${number(groups.healthy)} of ${number(groups.total)}`,
+      `${groups.degraded} degraded, ${groups.unavailable} unavailable`,
+      bar(groups.healthy, groups.total, groupsTone),
+    )}
+    ${tile("Raw capacity used", bytes(space.usedBytes), `of ${bytes(space.capacityBytes)}`, bar(space.usedBytes, space.capacityBytes))}
+    ${tile("Volumes", number(volumes.length), `${bytes(provisioned)} provisioned`)}
+  </dl>`;
+}
+
+/**
+ * @param {string} title
+ * @param {string} value
+ * @param {string} detail
+ * @param {unknown} [gauge]
+ */
+function tile(title, value, detail, gauge) {
+  return html`<div class="card"><dt>${title}</dt><dd><strong>${value}</strong><small>${detail}</small>${gauge}</dd></div>`;
+}
+
+/** @param {Activity} activity */
+function busiest({ volumes }) {
+  return busiestTable.render(
+    volumes
+      .map(({ volume, reads, writes }) => ({ name: volume, ...rates([reads, writes]) }))
+      .filter((row) => row.iops > 0)
+      .sort((a, b) => b.iops - a.iops)
+      .slice(0, BUSIEST_COUNT),
+  );
+}

@@ -1,0 +1,90 @@
+// The list of volumes.
+
+/** @import { Activity, Status, Volume } from "contract" */
+/** @import { Rates } from "../core/activity.js" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { createVolume } from "../actions/volumes.js";
+import { compare, Table } from "../components/table.js";
+import {
+  action,
+  labelChips,
+  labelTexts,
+  loaded,
+  pageHeading,
+  stateBadge,
+  volumeAnchor,
+} from "../components/widgets.js";
+import { pollClusterActivity, rates } from "../core/activity.js";
+import { bytes, bytesPerSecond, count, millis, number } from "../core/format.js";
+import { html } from "../core/libraries.js";
+
+/** @type {Table<Volume & Partial<Rates>>} */
+const table = new Table({
+  noun: "volumes",
+  empty: "There are no volumes yet.",
+  key: (row) => row.id,
+  searchText: (row) =>
+    [row.name, row.pool, row.health, ...labelTexts(row.labels), ...row.mappings.map(({ host }) => host)].join(" "),
+  columns: [
+    {
+      title: "Name",
+      kind: "text",
+      cell: (row) => html`${volumeAnchor(row.name)} ${labelChips(row.labels)}`,
+      sortKey: (row) => row.name,
+    },
+    { title: "Health", cell: (row) => stateBadge(row.health), sortKey: (row) => row.health },
+    { title: "Size", kind: "number", cell: (row) => bytes(row.bytes), sortKey: (row) => row.bytes },
+    { title: "Pool", cell: (row) => row.pool, sortKey: (row) => row.pool },
+    { title: "Owner", cell: (row) => `Node ${row.owner}`, sortKey: (row) => row.owner },
+    { title: "Mapped to", cell: mappedTo, sortKey: mappedTo },
+    { title: "IOPS", kind: "number", cell: (row) => number(row.iops), sortKey: (row) => row.iops ?? 0 },
+    {
+      title: "Throughput",
+      kind: "number",
+      cell: (row) => bytesPerSecond(row.bytesPerSecond),
+      sortKey: (row) => row.bytesPerSecond ?? 0,
+    },
+    {
+      title: "Latency",
+      kind: "number",
+      cell: (row) => millis(row.latencyMillis),
+      sortKey: (row) => row.latencyMillis ?? 0,
+    },
+  ],
+});
+
+/** @type {Page} */
+export function volumesPage({ poller }) {
+  /** @type {Resource<Status>} unlike /v1/volumes, this is answered without a quorum */
+  const status = poller.poll("/v1/status", {
+    onData: ({ volumes }) => volumes.sort((a, b) => compare(a.name, b.name)),
+  });
+  const activity = pollClusterActivity(poller);
+  return () => {
+    const create = action("Create volume", () => createVolume(status.data?.pools ?? []), {
+      style: "primary",
+      disabledReason: status.data ? undefined : "Loading",
+    });
+    return html`${pageHeading("Volumes", create)}
+      <div class="card">${loaded(status, ({ volumes }) => table.render(rows(volumes, activity)))}</div>`;
+  };
+}
+
+/**
+ * @param {Volume[]} volumes
+ * @param {Resource<Activity>} activity
+ */
+function rows(volumes, { data, error }) {
+  const measured = error ? [] : (data?.volumes ?? []);
+  const byName = new Map(measured.map(({ volume, reads, writes }) => [volume, rates([reads, writes])]));
+  return volumes.map((volume) => ({ ...volume, ...byName.get(volume.name) }));
+}
+
+/** @param {Volume} volume */
+function mappedTo({ anyHostLun, mappings }) {
+  if (anyHostLun != null) {
+    return "Any host";
+  }
+  return mappings.length > 0 ? count(mappings.length, "host") : "No host";
+}

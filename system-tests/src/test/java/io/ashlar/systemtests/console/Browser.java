@@ -1,0 +1,168 @@
+package io.ashlar.systemtests.console;
+
+import io.ashlar.systemtests.cluster.Waiting;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.logging.Level;
+import org.openqa.selenium.By;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+import org.openqa.selenium.logging.LoggingPreferences;
+
+/**
+ * Debian's Chromium, used as a person would: controls are found by their visible text or label, in
+ * the open dialog if there is one.
+ */
+final class Browser implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final ChromeDriver driver;
+
+    /**
+     * @param network the first three numbers of the only addresses that it can reach, with a dot
+     */
+    Browser(String network) {
+        ChromeOptions options = new ChromeOptions();
+        options.setBinary("/usr/bin/chromium");
+        options.addArguments(
+                "--headless",
+                "--lang=en-US",
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--disable-quic",
+                "--no-first-run",
+                "--no-proxy-server",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE " + network + "*");
+        if (System.getProperty("user.name").equals("root")) {
+            options.addArguments("--no-sandbox"); // it does not start as root otherwise
+        }
+        options.setAcceptInsecureCerts(true); // the cluster's CA is not in its store
+        LoggingPreferences logs = new LoggingPreferences();
+        logs.enable(LogType.BROWSER, Level.WARNING);
+        options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
+        driver =
+                new ChromeDriver(
+                        new ChromeDriverService.Builder()
+                                .usingDriverExecutable(new File("/usr/bin/chromedriver"))
+                                .withTimeout(TIMEOUT)
+                                .build(),
+                        options);
+        resize(1280, 900);
+    }
+
+    void open(String url) {
+        driver.get(url);
+    }
+
+    void reload() {
+        driver.navigate().refresh();
+    }
+
+    void resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** Clicks the first enabled button or link with this text, once there is one. */
+    void click(String text) throws InterruptedException {
+        element(
+                        "//*[self::button or self::a][normalize-space()='%s'][not(@disabled)]"
+                                .formatted(text))
+                .click();
+    }
+
+    WebElement field(String label) throws InterruptedException {
+        return element(
+                "//*[@id=//label[normalize-space()='%s']/@for or @aria-label='%s']"
+                        .formatted(label, label));
+    }
+
+    void type(String label, String text) throws InterruptedException {
+        WebElement field = field(label);
+        field.clear();
+        field.sendKeys(text);
+    }
+
+    void choose(String label, String option) throws InterruptedException {
+        field(label).findElement(By.xpath("option[normalize-space()='" + option + "']")).click();
+    }
+
+    /** Clicks a dialog's button, and waits until the dialog has closed. */
+    void submit(String button) throws InterruptedException {
+        click(button);
+        await("the dialog is closed", () -> all("dialog").isEmpty());
+    }
+
+    private WebElement element(String xpath) throws InterruptedException {
+        By by = By.xpath("//dialog%s | /html[not(.//dialog)]%s".formatted(xpath, xpath));
+        await(xpath, () -> !driver.findElements(by).isEmpty());
+        return driver.findElement(by);
+    }
+
+    List<WebElement> all(String selector) {
+        return driver.findElements(By.cssSelector(selector));
+    }
+
+    WebElement focused() {
+        return driver.switchTo().activeElement();
+    }
+
+    /** The visible text of all elements that match, with single spaces. */
+    String text(String selector) {
+        String script =
+                "return [...document.querySelectorAll(arguments[0])].map(e => e.innerText).join(' ')";
+        return Objects.toString(driver.executeScript(script, selector))
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+
+    void awaitText(String selector, String text) throws InterruptedException {
+        await(selector + " shows '" + text + "'", () -> text(selector).contains(text));
+    }
+
+    void await(String what, Waiting.Condition condition) throws InterruptedException {
+        Waiting.until(what, TIMEOUT, condition, () -> text("body") + " " + takeErrors());
+    }
+
+    /** The value of a JavaScript expression. */
+    Object evaluate(String expression) {
+        return driver.executeScript("return " + expression);
+    }
+
+    /** Warnings and errors of the browser's console since the last call; failed requests too. */
+    List<String> takeErrors() {
+        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+                .map(LogEntry::getMessage)
+                .toList();
+    }
+
+    /** Saves the whole page, at its present width. */
+    void screenshot(Path file) throws IOException {
+        int width = ((Number) evaluate("innerWidth")).intValue();
+        int height = ((Number) evaluate("innerHeight")).intValue();
+        resize(width, ((Number) evaluate("document.documentElement.scrollHeight")).intValue());
+        Files.createDirectories(file.getParent());
+        Files.write(file, driver.getScreenshotAs(OutputType.BYTES));
+        resize(width, height);
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

@@ -1,0 +1,2 @@
+/** The web console in headless Chromium. */
+package io.ashlar.systemtests.console;
