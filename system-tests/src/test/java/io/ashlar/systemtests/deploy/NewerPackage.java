@@ -40,7 +40,7 @@ final class NewerPackage {
                                 "(?m)^(Ashlar-Formats: ).*",
                                 "$1" + run(ashlar, "upgrade", "supported")));
         Path newer = directory.resolve("ashlar.deb");
-        run("dpkg-deb", "--root-owner-group", "-Znone", "--build", root, newer);
+        run("dpkg-deb", "--root-owner-group", "-Zgzip", "-z1", "--build", root, newer);
         return newer;
     }
 

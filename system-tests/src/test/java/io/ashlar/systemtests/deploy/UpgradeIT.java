@@ -37,8 +37,7 @@ final class UpgradeIT {
 
     private static final Servers SERVERS = new Servers();
     private static final List<Server> NODES = new ArrayList<>();
-    private static final VerifyingLoad LOAD =
-            new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(1, 1).withSeed(7));
+    private static VerifyingLoad load;
     private static Ansible ansible;
     private static MultipathClient client;
     private static Path older;
@@ -62,13 +61,27 @@ final class UpgradeIT {
         ansible.set("ashlar_health_timeout", 240);
         ansible.set(
                 "ashlar_volumes",
-                List.of(Map.of("name", "load", "size", "64MiB", "any_host", true)));
+                List.of(Map.of("name", "load", "size", "16MiB", "any_host", true)));
         ansible.play("install.yml").orThrow();
         olderFormats = ashlar("status").path("formats");
+        // An unlimited load would leave Ansible little of a small machine.
+        ashlar("volume qos load --iops 100");
+        startLoad();
+    }
 
+    private static void startLoad() throws Exception {
         client = connect();
-        LOAD.fill(client);
-        LOAD.start(client);
+        load = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(1, 1).withSeed(7));
+        load.fill(client);
+        load.start(client);
+    }
+
+    private static void assertLoadSawNoError() throws Exception {
+        System.out.println(load.stop(Duration.ofMinutes(2)));
+        load.verifyAll(client);
+        assertThat(client.log().violations()).isEmpty();
+        client.close();
+        client = null;
     }
 
     @AfterAll
@@ -184,8 +197,45 @@ final class UpgradeIT {
 
     @Test
     @Order(4)
+    void theHostSawNoErrorAndNoWrongData() throws Exception {
+        assertLoadSawNoError();
+    }
+
+    /** Until a node's upgrade begins, its status is that of a release without format versions. */
+    @Test
+    @Order(5)
+    void anEarlierReleaseIsStoppedAsAWholeOnlyOnRequest() throws Exception {
+        String script =
+                """
+                #!/bin/bash
+                [ -e /var/cache/ashlar.upgrading ] && exec /usr/bin/ashlar "$@"
+                /usr/bin/ashlar "$@" | sed -E 's/"(formats|build)"/"unknown"/'
+                """;
+        for (int node = 1; node <= 3; node++) {
+            Files.writeString(NODES.get(node - 1).root().resolve("usr/local/bin/ashlar"), script);
+            ssh(node, "chmod +x /usr/local/bin/ashlar");
+        }
+        List<String> before = incarnations();
+        Program.Result refused = upgrade(newer);
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.output()).contains("-e ashlar_full_stop=true");
+        assertThat(incarnations()).isEqualTo(before);
+
+        upgrade(newer, "ashlar_full_stop=true").orThrow();
+        for (Server node : NODES) {
+            Files.delete(node.root().resolve("usr/local/bin/ashlar"));
+        }
+        assertNodesRun("READY_TO_FINALIZE", newer, newer, newer);
+        assertThat(incarnations()).doesNotContainAnyElementsOf(before);
+        try (MultipathClient again = connect()) {
+            load.verifyAll(again);
+        }
+    }
+
+    @Test
+    @Order(6)
     void finalizingSwitchesTheNewFormatsOn() throws Exception {
-        upgrade(newer).orThrow();
+        startLoad();
         ashlar("upgrade finalize");
         assertNodesRun("CURRENT", newer, newer, newer);
         JsonNode formats = ashlar("status").path("formats");
@@ -205,7 +255,7 @@ final class UpgradeIT {
     }
 
     @Test
-    @Order(5)
+    @Order(7)
     void anOlderBuildIsRefusedAfterwardsAndDamagesNothing() throws Exception {
         Program.Result downgrade = upgrade(older);
         assertThat(downgrade.exitCode()).isNotZero();
@@ -236,42 +286,6 @@ final class UpgradeIT {
         assertThat(Ansible.changes(upgrade(newer, "ashlar_upgrade_check_timeout=240").orThrow()))
                 .isZero();
         assertThat(ssh(3, "ashlar host-group list --local")).contains(NEW_GROUP);
-    }
-
-    @Test
-    @Order(6)
-    void theHostSawNoErrorAndNoWrongData() throws Exception {
-        System.out.println(LOAD.stop(Duration.ofMinutes(2)));
-        LOAD.verifyAll(client);
-        assertThat(client.log().violations()).isEmpty();
-        client.close();
-        client = null;
-    }
-
-    /** Until a node's upgrade begins, its status is that of a release without format versions. */
-    @Test
-    @Order(7)
-    void anEarlierReleaseIsStoppedAsAWholeOnlyOnRequest() throws Exception {
-        String script =
-                """
-                #!/bin/bash
-                [ -e /var/cache/ashlar.upgrading ] && exec /usr/bin/ashlar "$@"
-                /usr/bin/ashlar "$@" | sed -E 's/"(formats|build)"/"unknown"/'
-                """;
-        for (int node = 1; node <= 3; node++) {
-            Files.writeString(NODES.get(node - 1).root().resolve("usr/local/bin/ashlar"), script);
-            ssh(node, "chmod +x /usr/local/bin/ashlar");
-        }
-        List<String> before = incarnations();
-        Program.Result refused = upgrade(newer);
-        assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.output()).contains("-e ashlar_full_stop=true");
-        assertThat(incarnations()).isEqualTo(before);
-
-        upgrade(newer, "ashlar_full_stop=true").orThrow();
-        assertThat(incarnations()).doesNotContainAnyElementsOf(before);
-        try (MultipathClient again = connect()) {
-            LOAD.verifyAll(again);
-        }
+        assertLoadSawNoError();
     }
 }
