@@ -1,0 +1,81 @@
+package io.ashlar.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.FormatVersion;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.replication.PeerMessage;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Protects rolling upgrades: no format changes without a new {@link FormatVersion}. Each version
+ * has a file with the lines of the {@link FormatInventory} that it added.
+ */
+class FormatLockTest {
+    private static final String HELP = "; see 'Changing a format' in CONTRIBUTING.md";
+
+    private static FormatInventory inventory;
+    private static final Set<String> LOCKED = new HashSet<>();
+
+    @BeforeAll
+    static void read() throws IOException, IllegalAccessException {
+        inventory = new FormatInventory();
+        for (int number = FormatVersion.BASELINE;
+                number <= FormatVersion.NEWEST.number();
+                number++) {
+            Path file = fileOf(number);
+            if (Boolean.getBoolean("golden.update") && Files.notExists(file)) {
+                Files.write(file, unlocked());
+            }
+            assertThat(file).as("the lock of a new version" + HELP).exists();
+            LOCKED.addAll(Files.readAllLines(file));
+        }
+    }
+
+    private static Path fileOf(int version) {
+        return Path.of("src/test/resources/formats/version-" + version + ".txt");
+    }
+
+    private static List<String> unlocked() {
+        return inventory.lines().stream().filter(Predicate.not(LOCKED::contains)).toList();
+    }
+
+    @Test
+    void everyPartOfAFormatBelongsToAVersion() {
+        assertThat(unlocked()).as("new or changed without a new format version" + HELP).isEmpty();
+    }
+
+    @Test
+    void whatAVersionWroteIsStillWrittenAndRead() {
+        assertThat(LOCKED)
+                .filteredOn(line -> line.startsWith("fixed ") && !inventory.lines().contains(line))
+                .as("versions and golden files that were changed or removed" + HELP)
+                .isEmpty();
+    }
+
+    @Test
+    void laterCommandsAndMessagesNameTheirVersion() throws IOException {
+        List<String> baseline = Files.readAllLines(fileOf(FormatVersion.BASELINE));
+        inventory
+                .records()
+                .forEach((line, record) -> {
+                    boolean isCommand = Command.class.isAssignableFrom(record);
+                    if ((isCommand || PeerMessage.class.isAssignableFrom(record))
+                            && !baseline.contains(line)) {
+                        assertThat(record.getDeclaredMethods())
+                                .as("the methods of " + line + HELP)
+                                .extracting(Method::getName)
+                                .contains(isCommand ? "formatVersion" : "wireVersion");
+                    }
+                });
+    }
+}
