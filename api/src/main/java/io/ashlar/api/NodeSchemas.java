@@ -126,6 +126,8 @@ public final class NodeSchemas {
      * @param lostLinks that it knows of; absent if there are none
      * @param stalled its components that make no progress; absent if there are none
      * @param links its outgoing data streams; absent from earlier releases
+     * @param conditions that only it can see; absent from earlier releases
+     * @param wallMillis its clock; absent from earlier releases
      */
     public record Local(
             UUID cluster,
@@ -140,7 +142,9 @@ public final class NodeSchemas {
             @Nullable NodeKeys keys,
             @Nullable List<LostLink> lostLinks,
             @Nullable List<String> stalled,
-            @Nullable List<DataLink> links) {}
+            @Nullable List<DataLink> links,
+            @Nullable List<HealthSchemas.Condition> conditions,
+            @Nullable Long wallMillis) {}
 
     /** Nothing from one node arrives at another one, though both live. */
     public record LostLink(int from, int to) {}

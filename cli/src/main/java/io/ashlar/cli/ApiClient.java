@@ -175,14 +175,22 @@ public final class ApiClient {
 
     /** The answer as it came. */
     public JsonNode get(String path) {
+        return body(download(path));
+    }
+
+    /** A successful response to a GET, whatever its type. */
+    HttpResponse<byte[]> download(String path) {
         HttpResponse<byte[]> refused = null;
         String mismatch = null;
         List<String> silent = new ArrayList<>();
         for (URI node : nodes) {
             try {
                 HttpResponse<byte[]> response = send(node, "GET", path, null, "");
+                if (response.statusCode() / 100 == 2) {
+                    return response;
+                }
                 if (response.statusCode() != STATUS_UNAVAILABLE) {
-                    return body(response);
+                    throw refusal(response);
                 }
                 refused = response;
             } catch (ConnectionFailure.Mismatch e) {
@@ -192,7 +200,7 @@ public final class ApiClient {
             }
         }
         if (refused != null) {
-            return body(refused); // says why
+            throw refusal(refused);
         }
         throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
@@ -322,20 +330,28 @@ public final class ApiClient {
      * @throws CliException if it refused; says why
      */
     static JsonNode body(HttpResponse<byte[]> response) {
-        JsonNode json;
+        if (response.statusCode() / 100 != 2) {
+            throw refusal(response);
+        }
+        return parse(response.body());
+    }
+
+    /** An empty object if it is not JSON. */
+    private static JsonNode parse(byte[] body) {
         try {
-            json = response.body().length == 0 ? null : MAPPER.readTree(response.body());
+            return body.length == 0 ? MAPPER.createObjectNode() : MAPPER.readTree(body);
         } catch (JacksonException e) {
-            json = null;
+            return MAPPER.createObjectNode();
         }
-        if (response.statusCode() / 100 == 2) {
-            return json == null ? MAPPER.createObjectNode() : json;
-        }
-        if (json != null && json.has("message")) {
+    }
+
+    private static CliException refusal(HttpResponse<byte[]> response) {
+        JsonNode json = parse(response.body());
+        if (json.has("message")) {
             ClusterSchemas.Failure failure = MAPPER.treeToValue(json, ClusterSchemas.Failure.class);
-            throw CliException.failed(failure.message() + "; " + failure.remedy());
+            return CliException.failed(failure.message() + "; " + failure.remedy());
         }
-        throw CliException.failed(
+        return CliException.failed(
                 response.uri()
                         + " answered "
                         + response.statusCode()

@@ -60,6 +60,8 @@ public final class Main implements Runnable {
                             Map.entry("cluster", ClusterCommand.class),
                             Map.entry("upgrade", UpgradeCommand.class),
                             Map.entry("api", ApiCommand.class),
+                            Map.entry("health", HealthCommand.class),
+                            Map.entry("support-bundle", SupportBundleCommand.class),
                             Map.entry("top", TopCommand.class),
                             Map.entry("dev", DevCommand.class)));
 
@@ -131,7 +133,7 @@ public final class Main implements Runnable {
         PrintWriter err = command.getErr();
         err.println("ashlar: " + Help.reason(exception));
         err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
-        return CliException.EXIT_USAGE;
+        return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
     @Override

@@ -62,6 +62,9 @@ public final class StatusText {
         text.append(UpgradeText.summary(status));
         status.warnings()
                 .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
+        if (status.health() != ClusterSchemas.Health.HEALTHY || !status.warnings().isEmpty()) {
+            text.append("          'ashlar health' explains the effects and remedies\n");
+        }
         if (status.jobs() != null) {
             status.jobs().forEach(job -> text.append("job       ").append(JobCommand.line(job)));
         }

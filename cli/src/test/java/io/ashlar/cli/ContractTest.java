@@ -81,6 +81,8 @@ class ContractTest {
             answer =
                     "{\"volume\": \"db\", \"name\": \"monday\", \"bytes\": 8192,"
                             + " \"id\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
+        } else if (path.equals("/v1/health")) {
+            answer = "{\"status\": \"OK\", \"conditions\": [], \"mutes\": []}";
         } else if (path.endsWith("/import")) {
             answer = "{\"isReady\": true, \"stream\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
         } else if (path.startsWith("/v1/stream-keys")) {
@@ -127,7 +129,8 @@ class ContractTest {
     /** Every verb, as people type it after {@code ashlar}. */
     private static Map<String, CommandLine> verbs(CommandLine line) {
         Map<String, CommandLine> verbs = new TreeMap<>();
-        if (line.getSubcommands().isEmpty() && !line.getCommandSpec().helpCommand()) {
+        boolean isVerb = line.getSubcommands().isEmpty() || talksToNodes(line);
+        if (isVerb && !line.getCommandSpec().helpCommand()) {
             verbs.put(line.getCommandSpec().qualifiedName().substring("ashlar ".length()), line);
         }
         line.getSubcommands().values().forEach(command -> verbs.putAll(verbs(command)));
@@ -178,7 +181,7 @@ class ContractTest {
         List<String> words = new ArrayList<>(Arrays.asList(example.split(" +#")[0].split(" ")));
         words.removeFirst();
         words.replaceAll(word ->
-                word.matches(".*\\.(img|ash|backup)") ? files.resolve(word).toString() : word);
+                word.matches(".*\\.(img|ash|backup|zip)") ? files.resolve(word).toString() : word);
         if (example.matches("ashlar volume import [^-].*")) {
             writeContents(Path.of(words.get(2)));
         }

@@ -42,6 +42,10 @@ public final class FakeMetadata implements MetadataClient {
         return behind == null ? state : behind;
     }
 
+    public synchronized void replaceState(ControlState other) {
+        state = other;
+    }
+
     /** As if this node had not heard of some commands that others had answered. */
     public synchronized void lag(Command... missed) {
         ControlState seen = state;

@@ -1,5 +1,6 @@
 package io.ashlar.iscsi.transport;
 
+import io.ashlar.common.LogMarkers;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.volume.transport.Listeners;
 import io.ashlar.volume.transport.Places;
@@ -109,6 +110,7 @@ public final class IscsiServer {
 
     private static void refuse(Channel child, Places places, Places halfOpen) {
         LOG.warn(
+                LogMarkers.CONNECTION_REFUSED,
                 "iSCSI connection from {} refused: {} are open, {} of them in login",
                 child.remoteAddress(),
                 places.size(),

@@ -43,7 +43,7 @@ final class AdministrationRules {
         if (!(result.outcome() instanceof Outcome.Applied(_, long value))) {
             return result;
         }
-        Administration next = audited(state, request, step.index());
+        Administration next = audited(result.state(), request, step.index());
         if (!request.key().isEmpty()) {
             DoneRequest first =
                     known == null

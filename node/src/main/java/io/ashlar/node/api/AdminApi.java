@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.RecoverySchemas;
@@ -10,7 +11,6 @@ import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
-import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -355,13 +355,28 @@ public final class AdminApi {
         AuditHandler audit = new AuditHandler(control);
         get("/v1/audit", (r, p) -> ApiResponse.ok(audit.list(r)));
 
-        get(
-                "/metrics",
+        addHealth(new HealthHandlers(control, cluster, local));
+        SupportBundles bundles = new SupportBundles(control, local, peers, this::handle);
+        get("/v1/support-bundle", (r, p) -> bundles.ofCluster());
+        get("/v1/local/support-bundle", (r, p) -> bundles.ofThisNode(r));
+    }
+
+    private void addHealth(HealthHandlers health) {
+        get("/v1/health", (r, p) -> ApiResponse.ok(health.report()));
+        add(
+                "PUT",
+                "/v1/health/mutes/{code}",
                 (r, p) ->
-                        new ApiResponse(
-                                200,
-                                "text/plain; version=0.0.4; charset=utf-8",
-                                local.metrics().getBytes(StandardCharsets.UTF_8)));
+                        ApiResponse.ok(
+                                health.mute(of(p, "code"), r.body(HealthSchemas.SetMute.class))));
+        add(
+                "DELETE",
+                "/v1/health/mutes/{code}",
+                (r, p) -> {
+                    health.unmute(of(p, "code"), r.query("subject"));
+                    return ApiResponse.empty();
+                });
+        get("/metrics", (r, p) -> health.metrics());
     }
 
     private void addAccess(TokenHandlers tokens, JoinHandlers joins) {

@@ -9,9 +9,10 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.node.health.ClusterSurvey;
+import io.ashlar.node.health.HealthChecks;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Requests that read: status, nodes, placement groups. They answer without a leader too. */
 final class ClusterHandlers {
@@ -39,6 +40,26 @@ final class ClusterHandlers {
         return new ClusterViews(state, answers(state), local.voters());
     }
 
+    /** Asks all nodes, for the health checks. */
+    ClusterSurvey survey(ControlState state) {
+        long askedMillis = System.currentTimeMillis();
+        Map<NodeId, NodeSchemas.Local> answers = answers(state);
+        ClusterViews views = new ClusterViews(state, answers, local.voters());
+        return new ClusterSurvey(
+                local.self().node(),
+                control.isInTouch(),
+                state,
+                answers,
+                views.nodes(),
+                views.groupsByPool(),
+                LinkViews.lost(answers.values()),
+                state.jobs().all().values().stream()
+                        .map(job -> JobHandlers.view(state, job))
+                        .toList(),
+                askedMillis,
+                System.currentTimeMillis());
+    }
+
     NodeSchemas.Local local() {
         ControlState state = control.newest();
         List<String> stalled = local.stalled();
@@ -57,7 +78,9 @@ final class ClusterHandlers {
                         local.keys().problem().orElse(null)),
                 LinkViews.view(local.links().lost()),
                 stalled.isEmpty() ? null : stalled,
-                local.dataLinks().stream().map(LinkViews::dataLink).toList());
+                local.dataLinks().stream().map(LinkViews::dataLink).toList(),
+                local.conditions(),
+                System.currentTimeMillis());
     }
 
     private NodeSchemas.Device device(LocalDevice device) {
@@ -82,7 +105,8 @@ final class ClusterHandlers {
 
     ClusterSchemas.Status status() {
         ControlState state = control.newestKnown();
-        Map<NodeId, NodeSchemas.Local> answers = answers(state);
+        ClusterSurvey survey = survey(state);
+        Map<NodeId, NodeSchemas.Local> answers = survey.answers();
         ClusterViews views = new ClusterViews(state, answers, local.voters());
         ClusterSchemas.Groups groups = views.groups();
         boolean hasStall = answers.values().stream().anyMatch(answer -> answer.stalled() != null);
@@ -105,17 +129,14 @@ final class ClusterHandlers {
                 leader,
                 local.term(),
                 state.index(),
-                views.nodes(),
+                survey.nodes(),
                 views.pools(),
                 groups,
                 views.volumes(),
                 views.space(),
-                Stream.concat(
-                                views.warnings(System.currentTimeMillis()).stream(),
-                                local.warnings().stream())
-                        .toList(),
+                HealthChecks.warnings(HealthChecks.report(survey)),
                 state.jobs().open().map(job -> JobHandlers.view(state, job)).toList(),
-                LinkViews.view(LinkViews.lost(answers.values())),
+                LinkViews.view(survey.lostLinks()),
                 UpgradeViews.formats(state));
     }
 

@@ -20,18 +20,18 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Views of one control state, together with what the nodes answered. Made for one request. */
 final class ClusterViews {
-    private static final long SCHEDULE_LATE_MILLIS = 60_000;
-
     private final ControlState state;
     private final Map<NodeId, NodeSchemas.Local> answers;
     private final Set<NodeId> voters;
@@ -119,88 +119,6 @@ final class ClusterViews {
                 id, null, null, null, null, null, null, null, null, null, null);
     }
 
-    /**
-     * What an operator should look after, beside the health of the groups.
-     *
-     * @param wallMillis since 1970
-     */
-    List<String> warnings(long wallMillis) {
-        List<String> warnings = new ArrayList<>();
-        for (NodeRecord node : state.nodes().values()) {
-            if (!health.stalled(node).isEmpty()) {
-                warnings.add(
-                        "node "
-                                + node.id().value()
-                                + " is stalled ("
-                                + String.join(", ", health.stalled(node))
-                                + ") and gives up its roles; its log has a thread dump; restart it"
-                                + " if this lasts");
-            } else if (answers.containsKey(node.id()) && health.isUp(node) && !health.isFit(node)) {
-                warnings.add(
-                        "node "
-                                + node.id().value()
-                                + " answers, but does not follow the control plane; see that the"
-                                + " other nodes reach "
-                                + node.addresses().raft());
-            }
-        }
-        warnings.addAll(LinkViews.warnings(state, LinkViews.lost(answers.values())));
-        answers.forEach((node, answer) -> {
-            for (NodeSchemas.Device device : answer.devices()) {
-                String name = "node " + node.value() + ": device " + device.id();
-                if (device.failure() != null) {
-                    warnings.add(
-                            name
-                                    + " has failed ("
-                                    + device.failure()
-                                    + "); replace it with 'ashlar device replace "
-                                    + node.value()
-                                    + " "
-                                    + device.id()
-                                    + "'");
-                } else if (Boolean.FALSE.equals(device.writable())) {
-                    warnings.add(
-                            name
-                                    + " is full, and writes are refused; discard unused blocks on the hosts (fstrim), or delete snapshots or volumes. A deleted volume keeps its space until 'ashlar volume purge' takes it out of the trash");
-                } else if (Boolean.TRUE.equals(device.nearlyFull())) {
-                    warnings.add(name + " is nearly full");
-                }
-            }
-            ClusterSchemas.NodeScrub scrub = answer.scrub();
-            if (scrub != null && !scrub.unrecoverable().isEmpty()) {
-                warnings.add(
-                        "node "
-                                + node.value()
-                                + ": "
-                                + scrub.unrecoverable().size()
-                                + " blocks have no intact replica; 'ashlar scrub status' lists"
-                                + " them");
-            }
-            if (scrub != null && scrub.inconsistent() > 0) {
-                warnings.add(
-                        "node "
-                                + node.value()
-                                + ": "
-                                + scrub.inconsistent()
-                                + " blocks had intact replicas that differed, which must never"
-                                + " happen; keep the node's log");
-            }
-        });
-        warnings.addAll(KeyWarnings.of(state, answers));
-        state.schedules()
-                .values()
-                .forEach(schedule -> {
-                    long due = schedule.due(wallMillis);
-                    if (due > schedule.doneMillis() && wallMillis - due > SCHEDULE_LATE_MILLIS) {
-                        warnings.add(
-                                "snapshots "
-                                        + schedule.snapshotName(due)
-                                        + " are late; the Raft leader's log says why");
-                    }
-                });
-        return warnings;
-    }
-
     List<VolumeSchemas.Pool> pools() {
         return state.pools().values().stream()
                 .map(pool ->
@@ -237,17 +155,31 @@ final class ClusterViews {
     }
 
     ClusterSchemas.Groups groups() {
+        return count(state.placementGroups().values());
+    }
+
+    SortedMap<String, ClusterSchemas.Groups> groupsByPool() {
+        Map<Integer, List<PgConfig>> groups =
+                state.placementGroups().values().stream()
+                        .collect(Collectors.groupingBy(group -> group.id().pool()));
+        SortedMap<String, ClusterSchemas.Groups> counts = new TreeMap<>();
+        for (Pool pool : state.pools().values()) {
+            counts.put(pool.name(), count(groups.getOrDefault(pool.id(), List.of())));
+        }
+        return counts;
+    }
+
+    private ClusterSchemas.Groups count(Collection<PgConfig> groups) {
         int[] counts = new int[Health.values().length];
         SortedMap<String, Integer> reasons = new TreeMap<>();
-        for (PgConfig group : state.placementGroups().values()) {
+        for (PgConfig group : groups) {
             HealthRules.Verdict verdict = health.of(group);
             counts[verdict.health().ordinal()]++;
             if (verdict.reason() != null) {
                 reasons.merge(verdict.reason(), 1, Integer::sum);
             }
         }
-        return new ClusterSchemas.Groups(
-                state.placementGroups().size(), counts[0], counts[1], counts[2], reasons);
+        return new ClusterSchemas.Groups(groups.size(), counts[0], counts[1], counts[2], reasons);
     }
 
     ClusterSchemas.Space space() {

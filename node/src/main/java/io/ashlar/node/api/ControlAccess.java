@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** The control state for threads that may wait, which those of the administration are. */
@@ -20,10 +21,17 @@ final class ControlAccess {
     /** How long a look at the cluster waits for a leader, since it shows something without one. */
     private static final int LOOK_SECONDS = 1;
 
+    private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
+
     private final MetadataClient client;
 
     ControlAccess(MetadataClient client) {
         this.client = client;
+    }
+
+    /** Runs a read for which {@link #current} gives the view as it is, even without a leader. */
+    static <T> T withoutBarriers(Supplier<T> read) {
+        return ScopedValue.where(WITHOUT_BARRIERS, true).call(read::get);
     }
 
     /** The view as it is, perhaps behind the cluster. */
@@ -42,6 +50,9 @@ final class ControlAccess {
 
     /** A view that holds everything that was answered before this call. */
     ControlState current() {
+        if (WITHOUT_BARRIERS.isBound()) {
+            return newest();
+        }
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
         if (await(done) < 0) {

@@ -88,12 +88,26 @@ public final class HttpPeers implements Peers, AutoCloseable {
                                         Json.PEERS.writeValueAsBytes(body)));
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(c -> request.headers(c.headers()));
+        var response = send(node, request.build());
+        if (response.statusCode() / 100 == 2) {
+            change.ifPresent(ChangeRequest::onStep);
+        }
+        return new ApiResponse(response.statusCode(), ApiResponse.JSON, response.body());
+    }
+
+    @Override
+    public byte[] download(NodeRecord node, String path, Duration timeout) {
+        URI uri = URI.create(scheme + node.addresses().api() + path);
+        var response = send(node, HttpRequest.newBuilder(uri).timeout(timeout).build());
+        if (response.statusCode() != 200) {
+            throw silent(node, "status " + response.statusCode());
+        }
+        return response.body();
+    }
+
+    private HttpResponse<byte[]> send(NodeRecord node, HttpRequest request) {
         try {
-            var response = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-            if (response.statusCode() / 100 == 2) {
-                change.ifPresent(ChangeRequest::onStep);
-            }
-            return new ApiResponse(response.statusCode(), ApiResponse.JSON, response.body());
+            return client.send(request, HttpResponse.BodyHandlers.ofByteArray());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw silent(node, "interrupted");

@@ -2,12 +2,8 @@ package io.ashlar.node.api;
 
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.Links.Link;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.replication.transport.LinkStatus;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -48,43 +44,5 @@ final class LinkViews {
                 : lost.stream()
                         .map(l -> new NodeSchemas.LostLink(l.from().value(), l.to().value()))
                         .toList();
-    }
-
-    /** One line for each two nodes. */
-    static List<String> warnings(ControlState state, SortedSet<Link> lost) {
-        Links links = new Links(lost, List.of());
-        List<String> warnings = new ArrayList<>();
-        for (Link link : lost) {
-            boolean isBothWays = lost.contains(new Link(link.to(), link.from()));
-            if (isBothWays && link.from().compareTo(link.to()) > 0) {
-                continue; // said already
-            }
-            NodeId givesWay = links.givesWay(link.from()) ? link.from() : link.to();
-            warnings.add(
-                    (isBothWays
-                                    ? "nodes "
-                                            + link.from().value()
-                                            + " and "
-                                            + link.to().value()
-                                            + " do not hear each other"
-                                    : "node "
-                                            + link.to().value()
-                                            + " does not hear node "
-                                            + link.from().value())
-                            + ", though others hear both; see to the network from "
-                            + address(state, link.from())
-                            + " to "
-                            + address(state, link.to())
-                            + (isBothWays ? " and back" : "")
-                            + ". Until then node "
-                            + givesWay.value()
-                            + " leads and owns nothing that others can");
-        }
-        return warnings;
-    }
-
-    private static String address(ControlState state, NodeId id) {
-        NodeRecord node = state.nodes().get(id);
-        return node == null ? id.toString() : node.addresses().liveness();
     }
 }

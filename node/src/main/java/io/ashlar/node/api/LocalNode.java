@@ -1,10 +1,12 @@
 package io.ashlar.node.api;
 
+import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.StageTimes;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.node.support.BundleWriter;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
@@ -89,8 +91,11 @@ public interface LocalNode {
     /** How its devices fill, by the samples that it keeps. */
     Growth growth();
 
-    /** Problems of this node's configuration, for {@code status}. */
-    List<String> warnings();
+    /** Health conditions that only this node can see. */
+    List<Condition> conditions();
+
+    /** Adds its thread dump, configuration, and the last {@code logBytes} of its log. */
+    void diagnose(BundleWriter bundle, int logBytes);
 
     /** Metrics in Prometheus' text format. */
     String metrics();

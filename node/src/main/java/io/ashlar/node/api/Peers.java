@@ -18,6 +18,13 @@ public interface Peers {
     }
 
     /**
+     * The body that one node answers to a GET.
+     *
+     * @throws ApiException if it does not answer, or with an error
+     */
+    byte[] download(NodeRecord node, String path, Duration timeout);
+
+    /**
      * Hands a request on to one node, and gives its answer, whatever that is.
      *
      * @throws ApiException if it does not answer

@@ -52,6 +52,11 @@ record DescriptorBudget(
         }
     }
 
+    /** Whether the limit has left the node fewer connections than it could serve. */
+    boolean isLimited() {
+        return iscsiConnections < IscsiLimits.DEFAULT.connectionsMax();
+    }
+
     /**
      * Divides the limit of this process. The JVM has raised the soft limit to the hard one.
      *

@@ -131,18 +131,30 @@ final class Metrics implements AutoCloseable {
                                 .register(registry));
     }
 
+    void add(NodeSecurity security) {
+        Gauge.builder(
+                        "ashlar.certificate.expiry.timestamp",
+                        () -> security.certificateEnd().getEpochSecond())
+                .baseUnit("seconds")
+                .description("when this node's certificate expires, in Unix time")
+                .register(registry);
+    }
+
     /** Shows a device, from now on. */
     void add(ChunkDevice device) {
         Tags tags = Tags.of("device", device.id().toString());
         Gauge.builder("ashlar.device.capacity", device, d -> d.space().capacityBytes())
+                .description("how much the device can hold now")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("ashlar.device.size", device, d -> d.space().sizeBytes())
+                .description("how much it could hold if other programs left its file system alone")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("ashlar.device.used", device, d -> d.space().usedBytes())
+                .description("used of its capacity")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
@@ -166,6 +178,7 @@ final class Metrics implements AutoCloseable {
                         "ashlar.device.writable",
                         device,
                         d -> d.space().writable() && d.failure().isEmpty() ? 1 : 0)
+                .description("1 if it is neither full nor failed")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("ashlar.device.former.layout", device, ChunkDevice::formerBytes)

@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.Clock;
@@ -46,6 +47,8 @@ import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateBackups;
+import io.ashlar.node.support.BundleWriter;
+import io.ashlar.node.support.Diagnostics;
 import io.ashlar.nvme.NvmeTarget;
 import io.ashlar.nvme.NvmeTargetConfig;
 import io.ashlar.replication.PgRules;
@@ -155,6 +158,7 @@ public final class NodeAssembly implements AutoCloseable {
     private void start() {
         DescriptorBudget descriptors = DescriptorBudget.ofThisProcess(configuration);
         Preflight.check(configuration);
+        LocalHealth health = opened("health", new LocalHealth(configuration, descriptors, clock));
         Optional<Ucx> ucx = configuration.ucx().map(settings -> opened("UCX", openUcx(settings)));
         UUID bootId = BootId.read();
         NodeDirectory directory =
@@ -348,6 +352,8 @@ public final class NodeAssembly implements AutoCloseable {
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));
         devices.working().forEach(metrics::add);
+        security.ifPresent(metrics::add);
+        security.ifPresent(part -> health.add(part::conditions));
         Targets targets = startTargets(target, volumes.service(), loops, descriptors);
         UsageRecorder usage =
                 opened(
@@ -375,7 +381,8 @@ public final class NodeAssembly implements AutoCloseable {
                         usage,
                         metrics,
                         new ImportHost(volumes.service(), clock, controlShard, groups::hostsWait),
-                        NodeSecurity.warnings(configuration)),
+                        health,
+                        new Diagnostics(configuration.file(), configuration.log().file())),
                 metadata,
                 security.map(part -> part.api(metadata)),
                 descriptors.apiConnections());
@@ -634,7 +641,8 @@ public final class NodeAssembly implements AutoCloseable {
             UsageRecorder usage,
             Metrics registry,
             ImportWriter importWriter,
-            List<String> warnings)
+            LocalHealth health,
+            Diagnostics diagnostics)
             implements LocalNode {
         @Override
         public List<AssociationId> associations(HostProtocol protocol) {
@@ -726,6 +734,16 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public Growth growth() {
             return usage.growth();
+        }
+
+        @Override
+        public List<Condition> conditions() {
+            return health.conditions();
+        }
+
+        @Override
+        public void diagnose(BundleWriter bundle, int logBytes) {
+            diagnostics.addTo(bundle, logBytes);
         }
 
         @Override

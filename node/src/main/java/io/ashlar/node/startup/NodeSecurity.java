@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.metadata.MetadataClient;
@@ -11,6 +12,7 @@ import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.ApiSecurity;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.Security;
+import io.ashlar.node.health.LocalChecks;
 import io.ashlar.replication.transport.TransportTls;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;
@@ -22,6 +24,7 @@ import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -76,22 +79,25 @@ final class NodeSecurity implements AutoCloseable {
         }
     }
 
-    /** For {@code status}. Only a deliberately open node on loopback has none. */
-    static List<String> warnings(NodeConfiguration configuration) {
+    /** Whether the node is open, unless that is deliberate and on loopback. */
+    static boolean isExposed(NodeConfiguration configuration) {
         NodeConfiguration.Addresses addresses = configuration.addresses();
-        boolean isExposed =
-                switch (configuration.security()) {
-                    case Security.Tls _ -> false;
-                    case Security.Unset _ -> true;
-                    case Security.Open _ ->
-                            Stream.of(addresses.api(), addresses.data(), addresses.raft())
-                                    .anyMatch(address -> !address.isLoopback());
-                };
-        return isExposed
-                ? List.of(
-                        "the cluster is open: anyone who reaches its ports can read or delete every"
-                                + " volume; see 'ashlar cluster secure --help'")
-                : List.of();
+        return switch (configuration.security()) {
+            case Security.Tls _ -> false;
+            case Security.Unset _ -> true;
+            case Security.Open _ ->
+                    Stream.of(addresses.api(), addresses.data(), addresses.raft())
+                            .anyMatch(address -> !address.isLoopback());
+        };
+    }
+
+    Instant certificateEnd() {
+        return credentials.certificate().getNotAfter().toInstant();
+    }
+
+    List<Condition> conditions() {
+        return new LocalChecks(configuration.node())
+                .certificate(certificateEnd(), settings.certificateLifetime(), Instant.now());
     }
 
     private static String localToken(Path metadataDirectory) {

@@ -4,8 +4,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -93,10 +93,10 @@ final class SnapshotScheduler implements AutoCloseable {
                 }
                 if (take(schedule, due, now)) {
                     await(done -> submit(new Command.NoteSchedule(schedule.name(), due), done));
-                    prune(schedule);
                 } else {
                     failed.put(schedule.name(), now + PATIENCE_MILLIS);
                 }
+                prune(schedule); // also after a failure: the cluster may be at its limit
             }
         }
     }
@@ -110,17 +110,20 @@ final class SnapshotScheduler implements AutoCloseable {
     private boolean take(SnapshotSchedule schedule, long due, long now)
             throws InterruptedException {
         ControlState state = metadata.state();
-        List<VolumeId> volumes =
+        List<VolumeRecord> all =
                 schedule.volumes().stream()
-                        .filter(id -> {
-                            VolumeRecord volume = state.volumes().get(id);
-                            return volume != null && !volume.isTrashed();
-                        })
+                        .map(state.volumes()::get)
+                        .filter(volume -> volume != null && !volume.isTrashed())
+                        .toList();
+        String name = name(schedule, due, all);
+        List<VolumeId> volumes =
+                all.stream()
+                        .filter(volume -> canTake(state, volume, name))
+                        .map(VolumeRecord::id)
                         .toList();
         if (volumes.isEmpty()) {
             return true;
         }
-        String name = name(schedule, due, state, volumes);
         Outcome outcome =
                 await(done ->
                         snapshots.change(
@@ -128,26 +131,28 @@ final class SnapshotScheduler implements AutoCloseable {
                                 held -> Command.TakeSnapshots.at(held, name, now),
                                 Runnable::run,
                                 done));
-        boolean isThere =
-                outcome instanceof Outcome.Applied
-                        || (outcome instanceof Outcome.Rejected(_, Reason reason, _)
-                                && reason == Reason.EXISTS);
-        if (!isThere) {
+        boolean isTaken = outcome instanceof Outcome.Applied;
+        if (!isTaken) {
             LOG.warn("snapshots {} of {} are not taken yet: {}", name, volumes, outcome);
         }
-        return isThere;
+        return isTaken;
+    }
+
+    /**
+     * One volume that would be refused must not stop the others. Health conditions report those
+     * that are skipped.
+     */
+    private static boolean canTake(ControlState state, VolumeRecord volume, String name) {
+        return volume.layers().snapshotNamed(name).isEmpty()
+                && volume.layers().snapshots().size() < Limits.SNAPSHOTS_PER_VOLUME_MAX
+                && !state.imports().running().containsKey(volume.id());
     }
 
     /** Another minute's if a clock that was ahead has used this one's: that was another time. */
-    private static String name(
-            SnapshotSchedule schedule, long due, ControlState state, List<VolumeId> volumes) {
+    private static String name(SnapshotSchedule schedule, long due, List<VolumeRecord> volumes) {
         String name = schedule.snapshotName(due);
-        for (VolumeId id : volumes) {
-            VolumeRecord volume = state.volumes().get(id);
-            List<String> taken =
-                    volume == null
-                            ? List.of()
-                            : schedule.taken(volume).stream().map(SnapshotRecord::name).toList();
+        for (VolumeRecord volume : volumes) {
+            List<String> taken = schedule.taken(volume).stream().map(SnapshotRecord::name).toList();
             if (taken.contains(name) && !taken.getLast().equals(name)) {
                 return schedule.snapshotName(due + MINUTE_MILLIS);
             }

@@ -1,8 +1,6 @@
 package io.ashlar.node.startup;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.MonitorInfo;
-import java.lang.management.ThreadInfo;
+import io.ashlar.node.support.Diagnostics;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -80,30 +78,9 @@ final class StallWatchdog implements AutoCloseable {
             LOG.error("stalled: {}; this node gives up its roles", String.join(", ", now));
             if (checks >= nextDumpCheck) {
                 nextDumpCheck = checks + CHECKS_BETWEEN_DUMPS;
-                LOG.error("thread dump:{}", threadDump());
+                LOG.error("thread dump:{}", Diagnostics.threadDump());
             }
         }
-    }
-
-    /** All platform threads with their locks; {@link ThreadInfo#toString} stops at 8 frames. */
-    private static String threadDump() {
-        StringBuilder dump = new StringBuilder();
-        for (ThreadInfo info : ManagementFactory.getThreadMXBean().dumpAllThreads(true, false)) {
-            dump.append("\n\"%s\" %s".formatted(info.getThreadName(), info.getThreadState()));
-            if (info.getLockName() != null) {
-                dump.append(" on ").append(info.getLockName());
-            }
-            if (info.getLockOwnerName() != null) {
-                dump.append(" held by \"").append(info.getLockOwnerName()).append('"');
-            }
-            for (StackTraceElement frame : info.getStackTrace()) {
-                dump.append("\n\tat ").append(frame);
-            }
-            for (MonitorInfo monitor : info.getLockedMonitors()) {
-                dump.append("\n\tholds ").append(monitor);
-            }
-        }
-        return dump.toString();
     }
 
     @Override

@@ -54,11 +54,74 @@ paths:
       summary: Cluster status; also available without a Raft leader.
       description: >-
         Served from this node's own view; `inTouch` says whether it is in contact with a leader.
-        `warnings` lists problems that need an operator's attention.
+        `warnings` has a line for each unmuted health condition that the other fields do not show.
       x-ashlar-role: viewer
       x-ashlar-verbs: [status]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/health:
+    get:
+      operationId: showHealth
+      tags: [cluster]
+      summary: Health conditions and mutes; also available without a Raft leader.
+      description: >-
+        The codes are stable, and later versions may add more. The texts are for people.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [health]
+      responses:
+        '200': {description: The report, content: {application/json: {schema: {$ref: '#/components/schemas/HealthReport'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/health/mutes/{code}:
+    parameters: [{name: code, in: path, required: true, description: A health code, schema: {type: string}}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: muteHealth
+      tags: [cluster]
+      summary: Mute a condition for a time, whether or not it is present now.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [health mute]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetMute'}}}}
+      responses:
+        '200': {description: The mute, content: {application/json: {schema: {$ref: '#/components/schemas/Mute'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - {name: subject, in: query, description: 'The subject that the mute names, if it names one', schema: {type: string}}
+      operationId: unmuteHealth
+      tags: [cluster]
+      summary: End a mute.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [health unmute]
+      responses:
+        '204': {description: Ended}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/support-bundle:
+    get:
+      operationId: makeSupportBundle
+      tags: [cluster]
+      summary: The state of the cluster, and the logs, metrics and thread dumps of all nodes.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [support-bundle]
+      responses:
+        '200':
+          description: A ZIP archive
+          headers:
+            Ashlar-Missing-Nodes: {description: 'Ids of the nodes that did not answer, separated by commas', schema: {type: string}}
+          content: {application/zip: {schema: {type: string, format: binary}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/support-bundle:
+    get:
+      operationId: makeLocalSupportBundle
+      tags: [nodes]
+      summary: This node's part of a support bundle. For use by other nodes.
+      x-ashlar-role: admin
+      x-ashlar-verbs: []
+      parameters: [{name: logBytes, in: query, description: How much of the end of the log, schema: {type: integer, minimum: 1, maximum: 16777216}}]
+      responses:
+        '200': {description: A ZIP archive, content: {application/zip: {schema: {type: string, format: binary}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/local:
     get:
@@ -1908,6 +1971,39 @@ components:
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
         stalled: {type: [array, 'null'], items: {type: string}, description: Its components that make no progress}
         links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
+        conditions: {type: [array, 'null'], items: {$ref: '#/components/schemas/Condition'}, description: Health conditions that only it can see}
+        wallMillis: {type: [integer, 'null'], format: int64, description: 'Its clock, in milliseconds since 1970'}
+    HealthReport:
+      type: object
+      required: [status, conditions, mutes]
+      properties:
+        status: {type: string, enum: [OK, WARNING, CRITICAL], description: The highest severity that is not muted}
+        conditions: {type: array, items: {$ref: '#/components/schemas/Condition'}, description: The most severe first}
+        mutes: {type: array, items: {$ref: '#/components/schemas/Mute'}}
+    Condition:
+      type: object
+      required: [code, severity, subject, message, effect, remedy]
+      properties:
+        code: {type: string, description: 'For example `NODE_DOWN`'}
+        severity: {type: string, enum: [INFO, WARNING, CRITICAL]}
+        subject: {type: string, description: '`cluster`, or a kind and a name, for example `node/2`'}
+        message: {type: string, description: What is wrong}
+        effect: {type: string}
+        remedy: {type: string}
+        mutedUntil: {type: [string, 'null'], format: date-time}
+    Mute:
+      type: object
+      required: [code, until]
+      properties:
+        code: {type: string}
+        subject: {type: [string, 'null'], description: Absent if it covers all subjects}
+        until: {type: string, format: date-time}
+    SetMute:
+      type: object
+      additionalProperties: false
+      properties:
+        subject: {type: [string, 'null'], description: All subjects if absent}
+        seconds: {type: [integer, 'null'], format: int64, description: How long; at most 365 days}
     NodeKeys:
       type: object
       required: [ids]

@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.ChunkId;
@@ -21,6 +22,8 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.FakeSnapshots;
 import io.ashlar.node.Fixtures;
+import io.ashlar.node.support.BundleWriter;
+import io.ashlar.node.support.Diagnostics;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.ChunkPage;
@@ -40,6 +43,7 @@ import io.ashlar.volume.VolumeCounters;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +64,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The real interface of one node of a small cluster; the others answer as they are told. */
 class ApiFixture {
@@ -67,6 +73,13 @@ class ApiFixture {
     final Set<Integer> down = new HashSet<>();
     final Map<Integer, List<String>> stalled = new HashMap<>();
     Links links = Links.WHOLE;
+    Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
+    Diagnostics diagnostics = new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"));
+
+    /** Fields in which node 2's answer differs from that of a healthy node, as JSON. */
+    String nodeTwoReports = "{}";
+
+    Optional<String> ucxRefusal = Optional.of("refused");
 
     /** Of nodes that have other cluster keys than {@link #KEYS}. */
     final Map<Integer, List<KeyId>> otherKeys = new HashMap<>();
@@ -156,8 +169,13 @@ class ApiFixture {
 
     final class FakeLocal implements LocalNode {
         @Override
-        public List<String> warnings() {
-            return List.of();
+        public List<HealthSchemas.Condition> conditions() {
+            return localConditions.get();
+        }
+
+        @Override
+        public void diagnose(BundleWriter bundle, int logBytes) {
+            diagnostics.addTo(bundle, logBytes);
         }
 
         @Override
@@ -180,8 +198,7 @@ class ApiFixture {
             return List.of(
                     new LinkStatus(
                             new NodeId(2), Optional.of(Ucx.Medium.SHM), Optional.empty(), 0, 1, 2),
-                    new LinkStatus(
-                            new NodeId(3), Optional.empty(), Optional.of("refused"), 1, 3, 4));
+                    new LinkStatus(new NodeId(3), Optional.empty(), ucxRefusal, 1, 3, 4));
         }
 
         @Override
@@ -335,6 +352,12 @@ class ApiFixture {
         }
 
         @Override
+        public byte[] download(NodeRecord node, String path, Duration timeout) {
+            post(node, path, "", timeout);
+            return send("GET", path.split("\\?", 2)[0], "").body();
+        }
+
+        @Override
         public ApiResponse post(NodeRecord node, String path, Object body, Duration timeout) {
             if (down.contains(node.id().value())) {
                 throw new ApiException(503, "node_silent", "it is down", "start it");
@@ -368,10 +391,19 @@ class ApiFixture {
                                         null),
                                 null,
                                 stalled.get(node.id().value()),
-                                null));
+                                null,
+                                List.of(),
+                                System.currentTimeMillis()));
             }
         }
+        answers.computeIfPresent(new NodeId(2), (_, answer) -> withReports(answer));
         return answers;
+    }
+
+    private NodeSchemas.Local withReports(NodeSchemas.Local answer) {
+        ObjectNode json = Json.MAPPER.valueToTree(answer);
+        json.setAll((ObjectNode) Json.MAPPER.readTree(nodeTwoReports));
+        return Json.MAPPER.treeToValue(json, NodeSchemas.Local.class);
     }
 
     ApiResponse send(String method, String path, String body) {

@@ -63,7 +63,8 @@ class ApiServerTest {
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.headers().firstValue("content-type")).contains("application/json");
         assertThat(response.body()).startsWith("[{\"id\":1,");
-        assertThat(send(to("/metrics")).body()).isEqualTo("ashlar_test 1\n");
+        assertThat(send(to("/metrics")).body())
+                .startsWith("ashlar_test 1\n# HELP ashlar_health_status");
     }
 
     /** Protects names that need quoting in a path. */

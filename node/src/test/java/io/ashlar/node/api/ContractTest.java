@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.RecoverySchemas;
@@ -51,6 +52,7 @@ class ContractTest {
             List.of(
                     AccessSchemas.class,
                     ClusterSchemas.class,
+                    HealthSchemas.class,
                     HostSchemas.class,
                     NodeSchemas.class,
                     RecoverySchemas.class,

@@ -24,6 +24,11 @@ class PathHandlersTest {
     /** Node 2 has one path, and node 3 is down. */
     private static final class OnePeer implements Peers {
         @Override
+        public byte[] download(NodeRecord node, String path, Duration timeout) {
+            throw new AssertionError(path);
+        }
+
+        @Override
         public <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, String path, Class<T> type) {
             assertThat(ApiFixture.routes()).contains("GET " + path);
             return Map.of(new NodeId(2), type.cast(new HostPaths(List.of(ON_NODE_2), List.of())));

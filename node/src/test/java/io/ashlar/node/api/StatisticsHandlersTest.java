@@ -41,6 +41,11 @@ class StatisticsHandlersTest {
 
     private final class FakePeers implements Peers {
         @Override
+        public byte[] download(NodeRecord node, String path, Duration timeout) {
+            throw new AssertionError(path);
+        }
+
+        @Override
         public Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes) {
             return Map.of();
         }

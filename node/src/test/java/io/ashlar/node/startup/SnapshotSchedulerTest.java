@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.FakeSnapshots;
 import io.ashlar.node.Fixtures;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotSchedulerTest {
@@ -25,22 +27,25 @@ class SnapshotSchedulerTest {
         return new SnapshotScheduler(metadata, new FakeSnapshots(metadata), () -> now);
     }
 
-    private void schedule(int keep) {
-        metadata.apply(
-                new Command.CreateVolume(
-                        "db",
-                        "default",
-                        4096,
-                        1 << 22,
-                        512,
-                        0,
-                        Fixtures.node(1, 101).process(),
-                        -1));
+    /** Makes the volumes with these names and "db", which has id 1, and one schedule for all. */
+    private void schedule(int keep, String... others) {
+        for (String name : Stream.concat(Stream.of("db"), Stream.of(others)).toList()) {
+            metadata.apply(
+                    new Command.CreateVolume(
+                            name,
+                            "default",
+                            4096,
+                            1 << 22,
+                            512,
+                            0,
+                            Fixtures.node(1, 101).process(),
+                            -1));
+        }
         metadata.apply(
                 new Command.SetSchedule(
                         new SnapshotSchedule(
                                 "hourly",
-                                Collections.unmodifiableSortedSet(new TreeSet<>(List.of(volume))),
+                                new TreeSet<>(metadata.state().volumes().keySet()),
                                 3_600,
                                 0,
                                 keep,
@@ -81,6 +86,35 @@ class SnapshotSchedulerTest {
         assertThat(snapshots()).hasSize(1);
         assertThat(metadata.state().schedules().get("hourly").doneMillis())
                 .isEqualTo(Instant.parse("2026-12-17T10:00:00Z").toEpochMilli());
+    }
+
+    @Test
+    void aVolumeThatCannotTakeASnapshotDoesNotStopTheOthers() throws InterruptedException {
+        schedule(2, "full", "importing", "has-the-name");
+        for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
+            take(2, "s" + i);
+        }
+        metadata.apply(new Command.BeginImport(new VolumeId(3), 1, new UUID(9, 1), 0));
+        take(4, "hourly-20261217-1000");
+        scheduler().look();
+        assertThat(snapshots()).containsExactly("hourly-20261217-1000");
+    }
+
+    @Test
+    void aVolumeAtTheLimitIsPrunedAndTakesPartAgain() throws InterruptedException {
+        schedule(1);
+        for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
+            take(1, "hourly-20250101-%04d".formatted(i));
+        }
+        scheduler().look();
+        now += HOUR_MILLIS;
+        scheduler().look();
+        assertThat(snapshots()).containsExactly("hourly-20261217-1100");
+    }
+
+    private void take(long id, String name) {
+        var part = new Command.TakeSnapshots.Part(new VolumeId(id), 1);
+        metadata.apply(new Command.TakeSnapshots(List.of(part), name, now));
     }
 
     /** Without a majority nothing is taken, and nothing is given up. */

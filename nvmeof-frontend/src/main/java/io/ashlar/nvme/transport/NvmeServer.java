@@ -1,5 +1,6 @@
 package io.ashlar.nvme.transport;
 
+import io.ashlar.common.LogMarkers;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.volume.transport.Listeners;
 import io.ashlar.volume.transport.Places;
@@ -114,6 +115,7 @@ public final class NvmeServer implements AutoCloseable {
 
     private static void refuse(Channel child, Places places, Places halfOpen) {
         LOG.warn(
+                LogMarkers.CONNECTION_REFUSED,
                 "NVMe connection from {} refused: {} are open, {} of them are no queue yet",
                 child.remoteAddress(),
                 places.size(),

@@ -1,5 +1,6 @@
 package io.ashlar.replication.transport;
 
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
@@ -173,7 +174,11 @@ final class TransportLane {
         if (take(connection)) {
             configure(channel, connection, true);
         } else {
-            LOG.warn("{} connection from {} refused: too many", lane, channel.remoteAddress());
+            LOG.warn(
+                    LogMarkers.CONNECTION_REFUSED,
+                    "{} connection from {} refused: too many",
+                    lane,
+                    channel.remoteAddress());
             channel.close();
         }
     }

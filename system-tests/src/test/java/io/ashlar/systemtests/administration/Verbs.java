@@ -46,6 +46,12 @@ final class Verbs {
         }
         assertThat(all).as("verbs that the completion script knows").contains("volume create");
         all.removeIf(verb -> all.stream().anyMatch(other -> other.startsWith(verb + " ")));
+        run.addAll(
+                List.of(
+                        "health",
+                        "health mute",
+                        "health unmute",
+                        "support-bundle")); // in MonitoringIT
         run.add("completion");
         run.addAll(List.of("cluster init", "node join", "node run")); // in DeployIT
         // In the suite "security".

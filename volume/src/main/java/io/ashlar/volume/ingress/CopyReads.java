@@ -1,6 +1,7 @@
 package io.ashlar.volume.ingress;
 
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PieceSums;
 import io.ashlar.common.Sizes;
@@ -109,7 +110,10 @@ final class CopyReads {
                     || (!isAligned
                             && !Arrays.equals(
                                     checksums, PartPlan.checksums(piece.position, read)))) {
-                LOG.error("data of {} is damaged on its way; the host may repeat", piece.request);
+                LOG.error(
+                        LogMarkers.CORRUPTED_IN_TRANSIT,
+                        "data of {} is damaged on its way; the host may repeat",
+                        piece.request);
                 fail(IoError.FENCED);
                 return;
             }

@@ -1,5 +1,6 @@
 package io.ashlar.volume.ingress;
 
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PieceSums;
 import io.ashlar.common.VolumeId;
@@ -122,7 +123,10 @@ final class PendingCommand {
         }
         if (part.checksums().length != 1
                 || found.crc32c(0, found.length()) != part.checksums()[0]) {
-            LOG.error("what {} found is damaged on its way; the host may repeat", this);
+            LOG.error(
+                    LogMarkers.CORRUPTED_IN_TRANSIT,
+                    "what {} found is damaged on its way; the host may repeat",
+                    this);
             return new IoResult.Failed(IoError.FENCED);
         }
         Payload wanted = compare.compared();
@@ -151,7 +155,10 @@ final class PendingCommand {
         for (ToIngress.PartDone part : results.values()) {
             int[] sums = PartPlan.checksums(offset + length, part.data());
             if (!Arrays.equals(sums, part.checksums())) {
-                LOG.error("data of {} is damaged on its way; the host may repeat", read);
+                LOG.error(
+                        LogMarkers.CORRUPTED_IN_TRANSIT,
+                        "data of {} is damaged on its way; the host may repeat",
+                        read);
                 return new IoResult.Failed(IoError.FENCED);
             }
             pieces += sums.length;

@@ -3,6 +3,7 @@ package io.ashlar.volume.owner;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.CompareMark;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.reservation.ReservationChange;
@@ -222,6 +223,7 @@ final class PartIssuer {
             }
             case PgReply.Damaged(String reason) -> {
                 LOG.error(
+                        LogMarkers.CORRUPTED_IN_TRANSIT,
                         "{}, {}: data of the host is damaged on its way; it may repeat: {}",
                         record.id(),
                         part.message.action(),

@@ -1,5 +1,6 @@
 package io.ashlar.volume.transport;
 
+import io.ashlar.common.LogMarkers;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -38,6 +39,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         if (!places.enter(source)) {
             child.unsafe().closeForcibly(); // close() needs an event loop, and it has none yet
             LOG.warn(
+                    LogMarkers.CONNECTION_REFUSED,
                     "{} connection from {} refused: too many, {} are open",
                     protocol,
                     peer,

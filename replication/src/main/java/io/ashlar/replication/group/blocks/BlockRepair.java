@@ -3,6 +3,7 @@ package io.ashlar.replication.group.blocks;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PgRules.Rule;
@@ -131,6 +132,11 @@ public final class BlockRepair {
                                 range,
                                 blocks -> {
                                     if (blocks == null) {
+                                        LOG.error(
+                                                LogMarkers.READ_FAILED,
+                                                "{}: no member has an intact copy of {}",
+                                                group.id(),
+                                                range);
                                         gate.release(range);
                                         done.accept(false);
                                         return;
@@ -160,8 +166,6 @@ public final class BlockRepair {
                     requestedRepairs.remove(range);
                     if (repaired) {
                         LOG.info("{}: repaired {}, damaged on {}", group.id(), range, from.node());
-                    } else {
-                        LOG.error("{}: no member has an intact copy of {}", group.id(), range);
                     }
                 });
     }

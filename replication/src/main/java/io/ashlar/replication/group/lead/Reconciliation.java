@@ -2,6 +2,7 @@ package io.ashlar.replication.group.lead;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.Sizes;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
@@ -130,7 +131,11 @@ final class Reconciliation {
     private void onDamaged(BlockRange range) {
         if (range.count() == 1) {
             // Nothing can be made equal. Reads of the block fail until it is written again.
-            LOG.error("{}: no member has an intact copy of {}", group.id(), range);
+            LOG.error(
+                    LogMarkers.READ_FAILED,
+                    "{}: no member has an intact copy of {}",
+                    group.id(),
+                    range);
             return;
         }
         for (int i = 0; i < range.count(); i++) {

@@ -3,6 +3,7 @@ package io.ashlar.replication.group.teach;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
@@ -362,7 +363,7 @@ public final class CatchUp {
         if (blocks == null) {
             // The learner marks it, so that it is known to be lost there too, and nobody serves
             // anything for it until it is written.
-            LOG.error("{}: no member has an intact copy of {}", pg, range);
+            LOG.error(LogMarkers.READ_FAILED, "{}: no member has an intact copy of {}", pg, range);
             blocks =
                     Blocks.checksummed(
                             environment.rules().has(Rule.KEEP_LOST)

@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
+import io.ashlar.common.LogMarkers;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.JobKind;
@@ -243,6 +244,7 @@ public final class Flattening implements Upkeep {
         if (blocks == null) {
             // Without what it rests on the volume would show zeros there, and nobody would know.
             LOG.error(
+                    LogMarkers.READ_FAILED,
                     "{}: no member has an intact copy of what shows at {}; the volume keeps what"
                             + " it rests on until that is written",
                     group.id(),

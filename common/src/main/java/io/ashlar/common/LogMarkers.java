@@ -1,0 +1,19 @@
+package io.ashlar.common;
+
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
+
+/** Markers for log events that need an operator. The node reports them as health conditions. */
+public final class LogMarkers {
+    /** No replica could provide a block. */
+    public static final Marker READ_FAILED = MarkerFactory.getMarker("READ_FAILED");
+
+    /** A checksum failed in memory or on the network, not on a disk. */
+    public static final Marker CORRUPTED_IN_TRANSIT =
+            MarkerFactory.getMarker("CORRUPTED_IN_TRANSIT");
+
+    /** A connection was refused because of a limit. */
+    public static final Marker CONNECTION_REFUSED = MarkerFactory.getMarker("CONNECTION_REFUSED");
+
+    private LogMarkers() {}
+}

@@ -1,0 +1,80 @@
+# Prometheus alert rules. They expect one job for each cluster, with a name that starts with "ashlar".
+# alerts-test.yml tests them: promtool test rules alerts-test.yml
+groups:
+  - name: ashlar-health
+    rules:
+      # A node without a Raft leader has a stale view, so its conditions are left out.
+      - record: job:ashlar_health_condition:max
+        expr: |
+          max by (job, code, severity, subject) (
+            ashlar_health_condition{muted="false"} and on (job, instance) ashlar_control_in_touch == 1
+          )
+
+      - alert: AshlarHealthCritical
+        expr: job:ashlar_health_condition:max{severity="critical"}
+        for: 1m
+        annotations:
+          summary: '{{ $labels.job }}: {{ $labels.code }} for {{ $labels.subject }}'
+          description: "'ashlar health' shows the effect and the remedy."
+
+      # Long enough for a node to restart and catch up.
+      - alert: AshlarHealthWarning
+        expr: job:ashlar_health_condition:max{severity="warning"}
+        for: 5m
+        annotations:
+          summary: '{{ $labels.job }}: {{ $labels.code }} for {{ $labels.subject }}'
+          description: "'ashlar health' shows the effect and the remedy."
+
+      - alert: AshlarNoQuorum
+        expr: |
+          max by (job) (ashlar_control_in_touch) == 0
+          and on (job) ashlar_health_condition{code="NO_QUORUM", muted="false"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }}: no node has contact with a Raft leader'
+          description: Start the voters that are down, or repair the network between them.
+
+      # While any node answers, it reports the others as NODE_DOWN.
+      - alert: AshlarUnreachable
+        expr: max by (job) (up{job=~"ashlar.*"}) == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.job }}: Prometheus cannot scrape any node'
+          description: Check the nodes, the network, and whether the token of Prometheus has expired.
+
+  - name: ashlar-trends
+    rules:
+      - alert: AshlarDeviceFillingUp
+        expr: |
+          predict_linear(ashlar_device_used_bytes[6h], 2 * 86400) > ashlar_device_capacity_bytes
+          and ashlar_device_used_bytes > 0.6 * ashlar_device_capacity_bytes
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }}: a device of {{ $labels.instance }} will be full within two days'
+          description: "Add disks or free space; 'ashlar capacity' shows what is left."
+
+      - alert: AshlarDamagedBlocks
+        expr: increase(ashlar_groups_corrupt_blocks_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }}: {{ $labels.instance }} found damaged blocks'
+          description: They are repaired from other replicas. The node's log names the disk, which may be failing.
+
+      - alert: AshlarSlowVolume
+        expr: |
+          histogram_quantile(0.99, sum by (job, volume, le) (
+            rate(ashlar_volume_operation_seconds_bucket{kind=~"read|write"}[5m])
+          )) > 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }}: 1 % of the I/O of volume {{ $labels.volume }} takes over a second'
+          description: "'ashlar top --stages' shows where the time goes."

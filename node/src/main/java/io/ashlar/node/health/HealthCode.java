@@ -1,0 +1,73 @@
+package io.ashlar.node.health;
+
+import static io.ashlar.node.health.Severity.CRITICAL;
+import static io.ashlar.node.health.Severity.INFO;
+import static io.ashlar.node.health.Severity.WARNING;
+
+import io.ashlar.api.HealthSchemas.Condition;
+
+/**
+ * The kinds of health conditions. Alerts and scripts match their names, so a released name never
+ * changes. Each is listed in docs/monitoring.md.
+ */
+public enum HealthCode {
+    NO_QUORUM(
+            CRITICAL, "This node cannot change anything or fail over, and its view may be stale."),
+    NOT_FOUNDED(CRITICAL, "No volume can be created."),
+    GROUPS_UNAVAILABLE(CRITICAL, "I/O to these placement groups waits, and then fails."),
+    GROUPS_DEGRADED(WARNING, "Volumes are available, with fewer replicas than the pool asks for."),
+    NODE_DOWN(WARNING, "Hosts lose their paths to it, and its replicas fall behind."),
+    NODE_STALLED(WARNING, "Other nodes take over its volumes and placement groups."),
+    NODE_OUT_OF_TOUCH(WARNING, "It does not learn of changes, and cannot take over from others."),
+    LINK_LOST(WARNING, "One of the two nodes gives up its volumes and placement groups."),
+    CLOCK_SKEW(
+            WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
+    DRAIN_BLOCKED(WARNING, "The node cannot be emptied or removed."),
+    NVME_IDS_EXHAUSTED(WARNING, "Hosts cannot connect to this node by NVMe/TCP."),
+    UCX_FALLBACK(INFO, "Replication works, with the latency of TCP."),
+    DEVICE_FAILED(WARNING, "Its replicas are rebuilt on other devices, if there are any."),
+    DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),
+    DEVICE_NEARLY_FULL(WARNING, "Writes will fail when it is full."),
+    METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
+    BLOCKS_LOST(CRITICAL, "Reads of these blocks fail until they are written again."),
+    READS_FAILED(CRITICAL, "Hosts get read errors for blocks that are damaged on all replicas."),
+    REPLICAS_INCONSISTENT(CRITICAL, "A disk lost or misplaced a write; reads may have been wrong."),
+    CORRUPTED_IN_TRANSIT(WARNING, "The damaged data was rejected; the commands failed."),
+    KEY_MISSING(CRITICAL, "The node cannot read what is encrypted with this key."),
+    KEY_FILE_INVALID(
+            WARNING, "The node cannot use new cluster keys, and has none after a restart."),
+    SECRETS_UNENCRYPTED(WARNING, "Anyone who can read a metadata directory can read them."),
+    CLUSTER_OPEN(WARNING, "Nothing authenticates API clients or other nodes."),
+    CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
+    SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
+    SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots."),
+    SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
+    JOB_FAILED(WARNING, "What the job was started for is not done."),
+    JOB_WAITING(INFO, "The job makes no progress."),
+    CONNECTIONS_REFUSED(WARNING, "Hosts or nodes may lack paths to this node."),
+    OPEN_FILES_LOW(INFO, "The node accepts fewer connections than it could."),
+    ERRORS_LOGGED(INFO, "None, unless another condition says so.");
+
+    private final Severity severity;
+    private final String effect;
+
+    HealthCode(Severity severity, String effect) {
+        this.severity = severity;
+        this.effect = effect;
+    }
+
+    public Severity severity() {
+        return severity;
+    }
+
+    /**
+     * A condition of this kind.
+     *
+     * @param subject see {@link Subjects}
+     * @param message what is wrong; it names the subject
+     * @param remedy what to do
+     */
+    public Condition about(String subject, String message, String remedy) {
+        return new Condition(name(), severity.name(), subject, message, effect, remedy, null);
+    }
+}

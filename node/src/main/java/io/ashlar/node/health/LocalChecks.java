@@ -1,0 +1,70 @@
+package io.ashlar.node.health;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.NodeId;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Conditions that only the node itself can see. It reports them to the nodes that ask. */
+public record LocalChecks(NodeId node) {
+    static final long METADATA_FREE_BYTES_MIN = 128L << 20;
+
+    /**
+     * @param isExposed whether the node is open, unless that is deliberate and on loopback
+     */
+    public List<Condition> exposure(boolean isExposed) {
+        return raiseIf(
+                isExposed,
+                HealthCode.CLUSTER_OPEN.about(
+                        Subjects.CLUSTER,
+                        "the cluster is open: anyone who reaches its ports can read or delete every"
+                                + " volume",
+                        "see 'ashlar cluster secure --help'"));
+    }
+
+    /** The node renews its certificate at half of its lifetime; at three quarters, that failed. */
+    public List<Condition> certificate(Instant end, Duration lifetime, Instant now) {
+        return raiseIf(
+                now.plus(lifetime.dividedBy(4)).isAfter(end),
+                HealthCode.CERTIFICATE_EXPIRING.about(
+                        subject(),
+                        "the certificate of node %s is valid until %s, and was not renewed"
+                                .formatted(node.value(), end),
+                        "the node's log says why; a restart issues a new one"));
+    }
+
+    public List<Condition> metadataDisk(Path directory, long freeBytes) {
+        return raiseIf(
+                freeBytes < METADATA_FREE_BYTES_MIN,
+                HealthCode.METADATA_DISK_LOW.about(
+                        subject(),
+                        "node %s: the file system of %s has only %s free"
+                                .formatted(node.value(), directory, ByteSize.format(freeBytes)),
+                        "free some space there"));
+    }
+
+    /**
+     * @param isLimited whether the limit on open files has reduced the number of connections
+     */
+    public List<Condition> openFiles(boolean isLimited, int iscsiConnections) {
+        return raiseIf(
+                isLimited,
+                HealthCode.OPEN_FILES_LOW.about(
+                        subject(),
+                        "node %s has file descriptors for only %s iSCSI connections"
+                                .formatted(node.value(), iscsiConnections),
+                        "raise the limit with 'ulimit -n', or LimitNOFILE in the systemd unit, and"
+                                + " restart it"));
+    }
+
+    private String subject() {
+        return Subjects.node(node.value());
+    }
+
+    private static List<Condition> raiseIf(boolean isRaised, Condition condition) {
+        return isRaised ? List.of(condition) : List.of();
+    }
+}

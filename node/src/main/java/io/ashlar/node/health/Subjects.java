@@ -1,0 +1,25 @@
+package io.ashlar.node.health;
+
+import java.util.regex.Pattern;
+
+/** What conditions are about: {@code cluster}, or a kind and a name, such as {@code node/2}. */
+public final class Subjects {
+    public static final String CLUSTER = "cluster";
+
+    private static final Pattern VALID =
+            Pattern.compile("cluster|(node|link|device|pool|volume|schedule|job)/[!-~]{1,100}");
+
+    private Subjects() {}
+
+    public static String node(int id) {
+        return "node/" + id;
+    }
+
+    static String volume(String name) {
+        return "volume/" + name;
+    }
+
+    public static boolean isValid(String subject) {
+        return VALID.matcher(subject).matches();
+    }
+}

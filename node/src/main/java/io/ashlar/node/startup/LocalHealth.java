@@ -1,0 +1,49 @@
+package io.ashlar.node.startup;
+
+import ch.qos.logback.classic.Logger;
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.common.Clock;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.health.LocalChecks;
+import io.ashlar.node.health.LoggedEvents;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/** Collects the health conditions that the parts of this node report. Thread-safe. */
+final class LocalHealth implements AutoCloseable {
+    private final List<Supplier<List<Condition>>> sources = new CopyOnWriteArrayList<>();
+    private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    private final LoggedEvents events;
+
+    LocalHealth(NodeConfiguration configuration, DescriptorBudget descriptors, Clock clock) {
+        events = new LoggedEvents(configuration.node(), clock);
+        events.setContext(root.getLoggerContext());
+        events.start();
+        root.addAppender(events);
+
+        LocalChecks checks = new LocalChecks(configuration.node());
+        Path metadata = configuration.metadataDirectory();
+        add(events::conditions);
+        add(() -> checks.exposure(NodeSecurity.isExposed(configuration)));
+        add(() -> checks.metadataDisk(metadata, metadata.toFile().getUsableSpace()));
+        add(() -> checks.openFiles(descriptors.isLimited(), descriptors.iscsiConnections()));
+    }
+
+    /** The source is called for each health request, and must not block. */
+    void add(Supplier<List<Condition>> source) {
+        sources.add(source);
+    }
+
+    List<Condition> conditions() {
+        return sources.stream().flatMap(source -> source.get().stream()).toList();
+    }
+
+    @Override
+    public void close() {
+        root.detachAppender(events);
+        events.stop();
+    }
+}
