@@ -46,6 +46,16 @@ public record Versions(int active, SortedMap<NodeId, Build> builds) {
         return nodes.stream().filter(node -> newestOf(node) < format).toList();
     }
 
+    /** Whether all of these nodes support the newest version of any, and it is not active yet. */
+    public boolean canFinalize(Collection<NodeId> nodes) {
+        return newestOfAny() > active && lacking(newestOfAny(), nodes).isEmpty();
+    }
+
+    /** Whether the nodes run different builds, or one supports more than the active version. */
+    public boolean isUpgrading() {
+        return newestOfAny() > active || builds.values().stream().distinct().count() > 1;
+    }
+
     private int newestOf(NodeId node) {
         Build build = builds.get(node);
         return build == null ? FormatVersion.BASELINE : build.newestFormat();

@@ -38,11 +38,9 @@ final class UpgradeViews {
 
     static Phase phase(ControlState state) {
         Versions versions = state.versions();
-        if (versions.newestOfAny() > versions.active()) {
-            return lacking(state).isEmpty() ? Phase.READY_TO_FINALIZE : Phase.MIXED;
+        if (versions.canFinalize(state.nodes().keySet())) {
+            return Phase.READY_TO_FINALIZE;
         }
-        return versions.builds().values().stream().distinct().count() > 1
-                ? Phase.MIXED
-                : Phase.CURRENT;
+        return versions.isUpgrading() ? Phase.MIXED : Phase.CURRENT;
     }
 }

@@ -57,6 +57,7 @@ public final class HealthChecks {
         KeyChecks.run(survey, raise);
         SnapshotChecks.run(survey, raise);
         JobChecks.run(survey, raise);
+        UpgradeChecks.run(survey, raise);
         for (var answer : survey.answers().values()) {
             if (answer.conditions() != null) {
                 found.addAll(answer.conditions());

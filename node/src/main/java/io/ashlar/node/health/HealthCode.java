@@ -24,6 +24,7 @@ public enum HealthCode {
             WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
     DRAIN_BLOCKED(WARNING, "The node cannot be emptied or removed."),
     NVME_IDS_EXHAUSTED(WARNING, "Hosts cannot connect to this node by NVMe/TCP."),
+    UPGRADE_INCOMPLETE(INFO, "Features that need newer formats are refused."),
     UCX_FALLBACK(INFO, "Replication works, with the latency of TCP."),
     DEVICE_FAILED(WARNING, "Its replicas are rebuilt on other devices, if there are any."),
     DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),

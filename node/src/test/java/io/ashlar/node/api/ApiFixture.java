@@ -6,6 +6,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
@@ -17,6 +18,7 @@ import io.ashlar.common.StageTimes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
@@ -404,6 +406,14 @@ class ApiFixture {
         ObjectNode json = Json.MAPPER.valueToTree(answer);
         json.setAll((ObjectNode) Json.MAPPER.readTree(nodeTwoReports));
         return Json.MAPPER.treeToValue(json, NodeSchemas.Local.class);
+    }
+
+    /** Has the nodes register with this build. */
+    void run(Build build, int... nodes) {
+        for (int node : nodes) {
+            var record = metadata.state().nodes().get(new NodeId(node));
+            metadata.apply(new Command.Announce(new Command.ReturnNode(record), build));
+        }
     }
 
     ApiResponse send(String method, String path, String body) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
@@ -114,6 +115,11 @@ class HealthCodesTest extends ApiFixture {
                             "{'wallMillis': " + (System.currentTimeMillis() - 60_000) + "}");
             case DRAIN_BLOCKED -> blockDrain();
             case NVME_IDS_EXHAUSTED -> exhaustControllerIds();
+            case UPGRADE_INCOMPLETE -> {
+                run(new Build("1.0", 1, 1), 1, 2, 3);
+                run(new Build("2.0", 1, 2), 2);
+                yield new Problem("cluster", () -> run(new Build("1.0", 1, 1), 2));
+            }
             case UCX_FALLBACK -> {
                 ucxRefusal = Optional.of("refused");
                 yield new Problem("link/1-3", () -> ucxRefusal = Optional.empty());

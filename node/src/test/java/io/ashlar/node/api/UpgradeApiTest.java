@@ -7,8 +7,7 @@ import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.UpgradeSchemas;
 import io.ashlar.api.UpgradeSchemas.Phase;
 import io.ashlar.common.Build;
-import io.ashlar.common.NodeId;
-import io.ashlar.metadata.command.Command;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -17,11 +16,10 @@ class UpgradeApiTest extends ApiFixture {
     private static final Build OLD = new Build("1.0", 1, 1);
     private static final Build NEW = new Build("2.0", 1, 2);
 
-    private void run(Build build, int... nodes) {
-        for (int node : nodes) {
-            var record = metadata.state().nodes().get(new NodeId(node));
-            metadata.apply(new Command.Announce(new Command.ReturnNode(record), build));
-        }
+    private String conditions() {
+        ApiResponse health = send("GET", "/v1/health", "");
+        assertThat(health.status()).isEqualTo(200);
+        return new String(health.body(), StandardCharsets.UTF_8);
     }
 
     private UpgradeSchemas.Upgrade upgrade() {
@@ -49,12 +47,14 @@ class UpgradeApiTest extends ApiFixture {
 
         run(NEW, 3);
         assertThat(upgrade().phase()).isEqualTo(Phase.READY_TO_FINALIZE);
+        assertThat(conditions()).contains("UPGRADE_INCOMPLETE", "ashlar upgrade finalize");
         assertThat(query("POST", "/v1/upgrade/finalize", "dryRun=true", "").status())
                 .isEqualTo(200);
         assertThat(metadata.state().versions().active()).isEqualTo(1);
         ApiResponse done = send("POST", "/v1/upgrade/finalize", "");
         assertThat(Json.MAPPER.readValue(done.body(), UpgradeSchemas.Finalized.class))
                 .isEqualTo(new UpgradeSchemas.Finalized(1, 2));
+        assertThat(conditions()).doesNotContain("UPGRADE_INCOMPLETE");
     }
 
     /** Protects scripts that always finalize: a release without new formats needs nothing. */
