@@ -37,6 +37,11 @@ final class ClusterViews {
     private final Set<NodeId> voters;
     private final HealthRules health;
 
+    /** Made on first use, so that a list does not go through all mappings for each of its items. */
+    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByVolume;
+
+    private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByHost;
+
     /**
      * @param voters the nodes that vote in the control plane
      */
@@ -232,7 +237,7 @@ final class ClusterViews {
                 volume.owner().node().value(),
                 volume.accessEpoch(),
                 volume.anyHostLun() < 0 ? null : volume.anyHostLun(),
-                mappings().stream().filter(m -> m.volume().equals(volume.name())).toList(),
+                mappingsByVolume().getOrDefault(volume.name(), List.of()),
                 chunks,
                 primaries,
                 refused,
@@ -267,6 +272,22 @@ final class ClusterViews {
                                                         m.lun(),
                                                         m.group().orElse(null)))));
         return all;
+    }
+
+    private Map<String, List<HostSchemas.Mapping>> mappingsByVolume() {
+        if (mappingsByVolume == null) {
+            mappingsByVolume =
+                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::volume));
+        }
+        return mappingsByVolume;
+    }
+
+    private Map<String, List<HostSchemas.Mapping>> mappingsByHost() {
+        if (mappingsByHost == null) {
+            mappingsByHost =
+                    mappings().stream().collect(Collectors.groupingBy(HostSchemas.Mapping::host));
+        }
+        return mappingsByHost;
     }
 
     private String nameOf(io.ashlar.common.VolumeId id) {
@@ -311,7 +332,7 @@ final class ClusterViews {
         return new HostSchemas.Host(
                 name,
                 chap(name),
-                mappings().stream().filter(m -> m.host().equals(name)).toList(),
+                mappingsByHost().getOrDefault(name, List.of()),
                 state.nqns().entrySet().stream()
                         .filter(nqn -> nqn.getValue().equals(name))
                         .map(Map.Entry::getKey)
