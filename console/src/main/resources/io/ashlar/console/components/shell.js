@@ -7,6 +7,7 @@ import { html, keyed, nothing } from "../core/libraries.js";
 import { logOut } from "../core/session.js";
 import { otherTheme, toggleTheme } from "../core/theme.js";
 import { toast } from "./toast.js";
+import { badge, stateBadge } from "./widgets.js";
 
 export function brand() {
   return html`<span class="brand"><img src="/console/icon.svg" alt="" width="26" height="26">Ashlar</span>`;
@@ -23,6 +24,7 @@ export function shell(sections, route) {
   return html`<header>
       <div class="header-row">
         ${brand()}
+        <a href="#/overview" class="cluster-health" aria-live="polite">${healthBadge(session)}</a>
         <nav aria-label="Sections">
           ${sections.map(
             (section) =>
@@ -37,6 +39,11 @@ export function shell(sections, route) {
     ${banner(session)}
     <main class=${session.isReachable ? nothing : "stale"}>${keyed(route, route.render())}</main>
     ${toast()}`;
+}
+
+/** @param {Session} session */
+function healthBadge({ health, isReachable }) {
+  return health.data && !health.error && isReachable ? stateBadge(health.data.status) : badge("Unknown", "neutral");
 }
 
 /** @param {Session} session */

@@ -1,6 +1,6 @@
 // Who is logged in, and what every page needs to know of the node that serves the console.
 
-/** @import { Identity, Local, Node } from "contract" */
+/** @import { HealthReport, Identity, Local, Node } from "contract" */
 /** @import { Resource } from "./polling.js" */
 import { ApiError, onUnauthenticated, request, token } from "./api.js";
 import { Poller } from "./polling.js";
@@ -14,6 +14,8 @@ export class Session {
   #poller = new Poller();
   /** @type {Resource<Local>} */
   local = this.#poller.poll("/v1/local", { timeoutMillis: LOCAL_TIMEOUT_MILLIS });
+  /** @type {Resource<HealthReport>} */
+  health = this.#poller.poll("/v1/health");
   /** @type {Resource<Node[]>} only for their addresses, in case this node fails */
   nodes = this.#poller.poll("/v1/nodes", { pauseMillis: NODES_PAUSE_MILLIS });
 

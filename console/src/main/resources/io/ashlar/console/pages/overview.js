@@ -5,6 +5,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { activityCharts } from "../components/charts.js";
+import { conditions } from "../components/conditions.js";
 import { Table } from "../components/table.js";
 import { bar, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
 import { clusterHistory, pollClusterActivity, rates } from "../core/activity.js";
@@ -41,14 +42,14 @@ const busiestTable = new Table({
 });
 
 /** @type {Page} */
-export function overviewPage({ poller }) {
+export function overviewPage({ poller, session }) {
   /** @type {Resource<Status>} */
   const status = poller.poll("/v1/status");
   /** @type {Resource<Capacity>} */
   const capacity = poller.poll("/v1/capacity", { pauseMillis: CAPACITY_PAUSE_MILLIS });
   const activity = pollClusterActivity(poller);
   return () =>
-    html`${pageHeading("Overview")} ${loaded(status, tiles)}
+    html`${pageHeading("Overview")} ${loaded(status, tiles)} ${card("Health", loaded(session.health, conditions))}
       ${card("I/O of all volumes", activityCharts(clusterHistory))}
       <div class="columns">
         ${card("Busiest volumes", loaded(activity, busiest))}

@@ -48,7 +48,7 @@ final class ConsoleIT {
     private static final DevCluster.Site SITE = new DevCluster.Site(List.of(), "127.0.38.", 1);
     private static final String HOST = "iqn.2001-04.org.example:db1";
     private static final String NQN = "nqn.2014-08.org.example:db1";
-    private static final String MARKUP = "<img src=x onerror=alert(1)><b>bold</b>";
+    private static final String MARKUP = "<img/src='x'/onerror=alert(1)><b>bold</b>";
 
     @TempDir private static Path directory;
     private static DevCluster cluster;
@@ -236,6 +236,7 @@ final class ConsoleIT {
     @Order(6)
     void showsAHostsPathsAndItsIo() throws Exception {
         ashlar("host", "nqn", HOST, NQN);
+        browser.open(console + "#/volumes/db");
         String target = ashlar("status").path("target").asString();
         List<SessionOptions> sessions =
                 Stream.of(1, 2)
@@ -290,7 +291,7 @@ final class ConsoleIT {
 
     @Test
     @Order(8)
-    void seesAKilledNode() throws Exception {
+    void seesAKilledNodeAndMutesItsCondition() throws Exception {
         browser.click("Nodes");
         browser.awaitText("tbody", "Node 3 Up");
 
@@ -298,6 +299,16 @@ final class ConsoleIT {
 
         browser.awaitText("tbody", "Node 3 Down");
         screenshots("nodes");
+        browser.click("Overview");
+        browser.awaitText("[aria-label=Health]", "NODE_DOWN");
+        assertThat(browser.text("header")).contains("Warning");
+        screenshots("overview-degraded");
+        browser.field("Mute NODE_DOWN").click();
+        browser.submit("Mute");
+        browser.awaitText("[aria-label=mutes]", "NODE_DOWN node/3");
+        browser.click("Unmute");
+        browser.submit("Unmute");
+        browser.await("the mute has ended", () -> browser.all("[aria-label=mutes]").isEmpty());
     }
 
     @Test
@@ -307,7 +318,15 @@ final class ConsoleIT {
         assertThat(browser.evaluate("sessionStorage.length")).isEqualTo(0L);
         logIn("bob", "viewer");
         for (var page :
-                Map.of("volumes", "Create volume", "volumes/db", "monday", "hosts", NQN)
+                Map.of(
+                                "overview",
+                                "NODE_DOWN",
+                                "volumes",
+                                "Create volume",
+                                "volumes/db",
+                                "monday",
+                                "hosts",
+                                NQN)
                         .entrySet()) {
             browser.open(console + "#/" + page.getKey());
             browser.awaitText("main", page.getValue());
@@ -339,6 +358,7 @@ final class ConsoleIT {
 
         cluster.killNode(1);
         browser.awaitText(".banner", "Node 1 does not respond");
+        assertThat(browser.text("header")).contains("Unknown");
         assertThat(browser.text(".banner a")).isEqualTo("node 2 node 3");
         screenshots("unreachable");
 
