@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The packages work away from the source tree, on a machine without Java. */
 @Order(5)
+@Tag("deploy")
 final class PackageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final int PORTS = Integer.getInteger("ashlar.portOffset", 0) + 340;

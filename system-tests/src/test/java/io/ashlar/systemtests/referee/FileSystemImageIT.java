@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A file system travels through one node in and through another out. */
 @Order(10)
 @ExtendWith(WithCluster.class)
+@Tag("volumes")
 @Tag("needs.qemu-block-extra")
 @Tag("needs.qemu-utils")
 @Tag("needs.e2fsprogs")
