@@ -64,6 +64,35 @@ class ControlPlaneRepairIT {
         }
     }
 
+    /** Protects nodes without a vote: Ratis would drop one when the next asks to follow. */
+    @Test
+    void severalNodesFollowWithoutAVote() {
+        try (LocalCluster cluster = LocalCluster.ofThreeAndFollowers(root, 1, 1000, 100)) {
+            cluster.applied(cluster.leader(), new Command.InitializeCluster(cluster.clusterId));
+            MetadataServer fourth = cluster.servers.get(4);
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> fourth.status().role() == EngineStatus.Role.LISTENER);
+            Voter place = LocalCluster.voters(5).getLast();
+            MetadataServer fifth =
+                    cluster.start(cluster.config(5, false, cluster.directory(5), place));
+            fifth.follow();
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> fifth.status().role() == EngineStatus.Role.LISTENER);
+
+            Voter leader = cluster.voters.get(cluster.leader() - 1);
+            assertThat(List.of(4, 5))
+                    .allMatch(node ->
+                            cluster.client(leader.node().value()).isFollowing(new NodeId(node)));
+            cluster.applied(cluster.leader(), new Command.CreateHost("iqn.2026-01.example:last"));
+            await().atMost(30, TimeUnit.SECONDS)
+                    .until(() ->
+                            cluster.servers.values().stream()
+                                    .noneMatch(
+                                            server -> server.client().state().hosts().isEmpty()));
+            assertThat(cluster.halts).isEmpty();
+        }
+    }
+
     /** Protects the recovered state from the old majority, and shows that no entry is lost. */
     @Test
     void aNewGenerationStartsFromTheLogAndIgnoresTheFormerVoters() throws IOException {

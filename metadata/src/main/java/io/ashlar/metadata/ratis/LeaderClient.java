@@ -5,7 +5,9 @@ import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
@@ -25,7 +29,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.retry.RetryPolicies;
+import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,17 +122,11 @@ final class LeaderClient implements AutoCloseable {
 
     /** Asks the voters to take this node in as one that follows without a vote. */
     CompletableFuture<Void> follow(List<Voter> voters, Voter self, Duration timeout) {
-        RaftPeer listener = Peers.listener(self);
-        SetConfigurationRequest.Arguments arguments =
-                SetConfigurationRequest.Arguments.newBuilder()
-                        .setServersInNewConf(List.of())
-                        .setListenersInNewConf(List.of(listener))
-                        .setMode(SetConfigurationRequest.Mode.ADD)
-                        .build();
         CompletableFuture<Void> done = new CompletableFuture<>();
         threads.execute(() -> {
             try (RaftClient joining = clientOf(Peers.toRatis(voters))) {
-                RaftClientReply reply = joining.admin().setConfiguration(arguments);
+                RaftClientReply reply =
+                        joining.admin().setConfiguration(withListener(voters, self));
                 if (reply.isSuccess()) {
                     done.complete(null);
                 } else {
@@ -137,6 +137,54 @@ final class LeaderClient implements AutoCloseable {
             }
         });
         return done.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Names all listeners, conditional on the present ones: Ratis's mode ADD keeps the voters, but
+     * replaces the listeners by those of the request.
+     */
+    private SetConfigurationRequest.Arguments withListener(List<Voter> voters, Voter self)
+            throws IOException {
+        RaftConfigurationProto conf = newestConfiguration(voters);
+        List<RaftPeer> present = ProtoUtils.toRaftPeers(conf.getPeersList());
+        List<RaftPeer> listeners = ProtoUtils.toRaftPeers(conf.getListenersList());
+        List<RaftPeer> wanted = new ArrayList<>(listeners);
+        RaftPeer listener = Peers.listener(self);
+        if (!present.contains(listener) && !listeners.contains(listener)) {
+            wanted.add(listener);
+        }
+        return SetConfigurationRequest.Arguments.newBuilder()
+                .setServersInCurrentConf(present)
+                .setListenersInCurrentConf(listeners)
+                .setServersInNewConf(present)
+                .setListenersInNewConf(wanted)
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .build();
+    }
+
+    /** The leader's, or else that of the node which has committed most. */
+    private RaftConfigurationProto newestConfiguration(List<Voter> voters) throws IOException {
+        List<GroupInfoReply> replies = new ArrayList<>();
+        for (Voter voter : voters) {
+            try (RaftClient client =
+                    clientOf(Peers.toRatis(List.of(voter)), RetryPolicies.noRetry())) {
+                GroupInfoReply reply =
+                        client.getGroupManagementApi(Peers.id(voter.node()))
+                                .info(division.getMemberId().getGroupId());
+                replies.add(reply);
+                if (reply.getRoleInfoProto().getRole() == RaftPeerRole.LEADER) {
+                    break;
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.debug("{} does not answer: {}", voter, e.toString());
+            }
+        }
+        return replies.stream()
+                .max(
+                        Comparator.comparingLong(
+                                reply -> reply.getLogInfoProto().getCommitted().getIndex()))
+                .flatMap(GroupInfoReply::getConf)
+                .orElseThrow(() -> new IOException("none of " + voters + " answers"));
     }
 
     CompletableFuture<Void> transferLeadership(RaftPeerId to, Duration timeout) {
@@ -228,14 +276,18 @@ final class LeaderClient implements AutoCloseable {
     }
 
     private RaftClient clientOf(Collection<RaftPeer> voters) {
+        return clientOf(
+                voters,
+                RetryPolicies.retryUpToMaximumCountWithFixedSleep(ATTEMPTS, BETWEEN_ATTEMPTS));
+    }
+
+    private RaftClient clientOf(Collection<RaftPeer> voters, RetryPolicy retries) {
         return RaftClient.newBuilder()
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setRaftGroup(RaftGroup.valueOf(division.getMemberId().getGroupId(), voters))
                 .setLeaderId(division.getInfo().getLeaderId())
-                .setRetryPolicy(
-                        RetryPolicies.retryUpToMaximumCountWithFixedSleep(
-                                ATTEMPTS, BETWEEN_ATTEMPTS))
+                .setRetryPolicy(retries)
                 .build();
     }
 
