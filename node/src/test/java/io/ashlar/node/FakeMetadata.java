@@ -32,11 +32,6 @@ public final class FakeMetadata implements MetadataClient {
     private ControlState state = ControlState.initial();
     private final Map<Object, Runnable> listeners = new LinkedHashMap<>();
 
-    /** Goes on from another state, as after a recovery. */
-    public synchronized void restore(ControlState other) {
-        state = other;
-    }
-
     @Override
     public synchronized ControlState state() {
         return behind == null ? state : behind;

@@ -15,7 +15,7 @@ final class AvailabilityChecks {
                     HealthCode.NO_QUORUM.about(
                             Subjects.node(self),
                             "node " + self + " has no contact with a Raft leader",
-                            "start the voters that are down, or repair the network between them"));
+                            "start the voters that are down, or repair the network between them; if they are lost, see 'ashlar recovery start --help'"));
         } else if (survey.groups().isEmpty()) {
             raise.accept(
                     HealthCode.NOT_FOUNDED.about(

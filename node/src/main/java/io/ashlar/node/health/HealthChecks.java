@@ -58,6 +58,7 @@ public final class HealthChecks {
         SnapshotChecks.run(survey, raise);
         JobChecks.run(survey, raise);
         UpgradeChecks.run(survey, raise);
+        RecoveryChecks.run(survey, raise);
         for (var answer : survey.answers().values()) {
             if (answer.conditions() != null) {
                 found.addAll(answer.conditions());

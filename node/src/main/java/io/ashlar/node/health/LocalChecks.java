@@ -47,6 +47,19 @@ public record LocalChecks(NodeId node) {
     }
 
     /**
+     * @param problems each names a data directory and the reason
+     */
+    public List<Condition> backups(List<String> problems) {
+        return raiseIf(
+                !problems.isEmpty(),
+                HealthCode.BACKUP_FAILED.about(
+                        subject(),
+                        "node %s cannot back up the control state in %s"
+                                .formatted(node.value(), String.join(", ", problems)),
+                        "free some space there, or correct the directory's owner and mode"));
+    }
+
+    /**
      * @param isLimited whether the limit on open files has reduced the number of connections
      */
     public List<Condition> openFiles(boolean isLimited, int iscsiConnections) {

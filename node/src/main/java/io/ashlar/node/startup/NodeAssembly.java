@@ -42,6 +42,7 @@ import io.ashlar.node.api.LocalNode;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
+import io.ashlar.node.health.LocalChecks;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.recovery.ControlPlaneStart;
@@ -193,15 +194,17 @@ public final class NodeAssembly implements AutoCloseable {
         MetadataClient metadata = server.client();
         opened("rejoin", controlPlane.endRejoinWhenRegistered(metadata, self)::run);
 
-        opened(
-                "backups",
-                new StateBackups(
-                                configuration,
-                                self,
-                                metadata,
-                                () -> server.status().term(),
-                                devices::all)
-                        .start());
+        StateBackups backups =
+                opened(
+                        "backups",
+                        new StateBackups(
+                                        configuration,
+                                        self,
+                                        metadata,
+                                        () -> server.status().term(),
+                                        devices::all)
+                                .start());
+        health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         security.ifPresent(part -> part.start(metadata));
 
         // Half of the cores: RocksDB needs as much for what these loops give it.

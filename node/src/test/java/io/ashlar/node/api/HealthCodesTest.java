@@ -14,10 +14,12 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.Recovery;
 import io.ashlar.node.Fixtures;
 import io.ashlar.node.health.HealthCode;
 import io.ashlar.node.health.LocalChecks;
@@ -32,7 +34,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -132,6 +137,13 @@ class HealthCodesTest extends ApiFixture {
                             "node/1",
                             () -> LOCAL.metadataDisk(Path.of("/metadata"), 100L << 20),
                             () -> LOCAL.metadataDisk(Path.of("/metadata"), 200L << 20));
+            case BACKUP_FAILED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.backups(List.of("/disk: the disk is full")),
+                            () -> LOCAL.backups(List.of()));
+            case VOLUME_HELD -> recover("volume/db");
+            case RECOVERY_OPEN -> recover("cluster");
             case BLOCKS_LOST ->
                     scrub("volume/db", 0, "{'volume': 'db', 'offset': 0, 'bytes': 4096}");
             case REPLICAS_INCONSISTENT -> scrub("node/2", 3, "");
@@ -309,5 +321,30 @@ class HealthCodesTest extends ApiFixture {
                         "it was rolled back",
                         stamp()));
         return new Problem("job/1", start);
+    }
+
+    /** A recovery that holds a volume. */
+    private Problem recover(String subject) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1GiB'}");
+        var held = new TreeMap<>(Map.of(VOLUME, Set.of(Hold.OLD_STATE)));
+        metadata.replaceState(
+                metadata.state()
+                        .withRecovery(
+                                new Recovery(
+                                        2,
+                                        1,
+                                        2,
+                                        2,
+                                        2,
+                                        new TreeMap<>(),
+                                        true,
+                                        held,
+                                        Optional.empty())));
+        return new Problem(
+                subject,
+                () -> {
+                    change("POST", "/v1/recovery/release", "{'volumes': ['db']}");
+                    change("POST", "/v1/recovery/finish", "");
+                });
     }
 }

@@ -100,7 +100,7 @@ final class RecoveredGroupsTest {
                     .as("no learner may match it")
                     .singleElement()
                     .satisfies(entry -> assertThat(entry.sequence()).isGreaterThan(3));
-            metadata.restore(plan.state());
+            metadata.replaceState(plan.state());
 
             try (Shards shards = Shards.create(1, "groups", bugs::add);
                     TcpTransport transport = transport(node, shards)) {
