@@ -178,6 +178,7 @@ final class RecoveryIT {
                 .contains("the exported backup", "Volume db is held", "Volume recovered-2 is held");
         site.awaitHealthy();
         assertThat(site.isServed("db")).isFalse();
+        assertThat(site.run(1, "ashlar status").output()).contains("volume db is held");
         assertThat(site.run(1, "ashlar recovery finish --yes").errors()).contains("still held");
         assertThat(site.follow(HELD))
                 .contains("layers that the state does not know", "the recovery is finished");

@@ -10,6 +10,11 @@ import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import io.ashlar.systemtests.security.Machines;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -27,12 +32,15 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Three servers on which the procedures of docs/recovery.md run, and a host that uses volumes. */
 final class Site {
     private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
     private static final Pattern LINE = Pattern.compile(" {4}(\\S.*?)\\s+# on nodes? ([0-9, ]+)");
     private static final String NETWORK = "127.77.39.";
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final int SECTOR_BYTES = 512;
     private static final int PIECE_BYTES = 256 * 1024;
     private static final int PIECES_PER_WRITE = 24;
@@ -61,13 +69,15 @@ final class Site {
     private final Set<Integer> running = new TreeSet<>();
     private final Random random = new Random(39);
     private String token = "";
+    private boolean isSecure;
 
     Site(Path root) {
         this.root = root;
         this.machines = new Machines(root, NETWORK);
     }
 
-    void found(boolean isSecure) throws Exception {
+    void found(boolean secure) throws Exception {
+        isSecure = secure;
         (isSecure ? machines.init() : machines.init("--insecure")).orThrow();
         start(1);
         for (int node : List.of(2, 3)) {
@@ -125,23 +135,50 @@ final class Site {
 
     /** Every replica is in sync, and every node votes. */
     void awaitHealthy() throws Exception {
-        machines.awaitHealthy(3);
         Waiting.until(
-                "three nodes vote",
+                "the cluster is healthy",
                 Machines.TIMEOUT,
-                () ->
-                        machines.json(1, "node", "list")
-                                .valueStream()
-                                .allMatch(node -> node.path("voter").asBoolean()),
-                () -> machines.log(1));
+                () -> {
+                    JsonNode status = get(1, "/v1/status");
+                    return status.path("health").asString().equals("HEALTHY")
+                            && status.path("nodes")
+                                            .valueStream()
+                                            .filter(node ->
+                                                    node.path("up").asBoolean()
+                                                            && node.path("voter").asBoolean())
+                                            .count()
+                                    == 3;
+                },
+                () -> machines.asRoot(1, "status").output());
     }
 
-    JsonNode await(int node, String... words) throws Exception {
+    /** Asks an open node directly, which is much cheaper than the command. */
+    private JsonNode get(int node, String path) throws Exception {
+        if (isSecure) {
+            return JsonMapper.shared().readTree(machines.asRoot(node, "api", "GET", path).output());
+        }
+        InetSocketAddress api = machines.port(node, 7480);
+        HttpRequest request =
+                HttpRequest.newBuilder(
+                                URI.create(
+                                        "http://"
+                                                + api.getHostString()
+                                                + ":"
+                                                + api.getPort()
+                                                + path))
+                        .timeout(Machines.TIMEOUT)
+                        .build();
+        return JsonMapper.shared()
+                .readTree(HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    private int lunOf(String volume) throws Exception {
+        String path = "/v1/volumes/" + volume;
         Waiting.until(
-                "the node answers",
+                "the node has a leader",
                 Machines.TIMEOUT,
-                () -> machines.asRoot(node, "volume", "list").exitCode() == 0);
-        return machines.json(node, words);
+                () -> get(anyNode(), path).has("anyHostLun"));
+        return get(anyNode(), path).path("anyHostLun").asInt();
     }
 
     // ---- procedures
@@ -279,7 +316,7 @@ final class Site {
 
     /** Whether a host can use a volume now. */
     boolean isServed(String volume) throws Exception {
-        int lun = await(anyNode(), "volume", "show", volume).path("anyHostLun").asInt();
+        int lun = lunOf(volume);
         try (MultipathClient host = attach(lun)) {
             return host.read(0, 1).length > 0;
         } catch (HardError _) {
@@ -288,11 +325,11 @@ final class Site {
     }
 
     private MultipathClient attach(String volume) throws Exception {
-        return attach(await(anyNode(), "volume", "show", volume).path("anyHostLun").asInt());
+        return attach(lunOf(volume));
     }
 
     private MultipathClient attach(int lun) throws Exception {
-        String target = machines.json(anyNode(), "status").path("target").asString();
+        String target = get(anyNode(), "/v1/status").path("target").asString();
         return MultipathClient.open(
                 running.stream()
                         .map(node -> SessionOptions.of(machines.port(node, 3260), target))

@@ -193,7 +193,7 @@ public final class Machines {
                 () -> log(node));
     }
 
-    public JsonNode awaitHealthy(int nodes) throws Exception {
+    JsonNode awaitHealthy(int nodes) throws Exception {
         Waiting.until(
                 "the cluster is healthy",
                 TIMEOUT,
