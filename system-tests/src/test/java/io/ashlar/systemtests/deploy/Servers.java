@@ -55,7 +55,8 @@ final class Servers implements AutoCloseable {
         String link = "ashd" + ProcessHandle.current().pid();
         ip("link add " + link + " type veth peer name test netns " + SWITCH);
         ip("-n " + SWITCH + " link set test master bridge0 up");
-        ip("addr add " + NETWORK + "1/24 dev " + link);
+        // Only as wide as the servers' addresses: this route applies to the whole machine.
+        ip("addr add " + NETWORK + "1/27 dev " + link);
         ip("link set " + link + " up");
     }
 
