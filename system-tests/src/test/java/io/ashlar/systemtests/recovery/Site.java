@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.iscsi.IscsiSession;
+import io.ashlar.systemtests.iscsi.ScsiCommand;
+import io.ashlar.systemtests.iscsi.ScsiResult;
 import io.ashlar.systemtests.iscsi.SessionOptions;
-import io.ashlar.systemtests.multipath.HardError;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import io.ashlar.systemtests.security.Machines;
@@ -314,21 +316,22 @@ final class Site {
                 .isEqualTo(MessageDigest.getInstance("SHA-256").digest(contents));
     }
 
-    /** Whether a host can use a volume now. */
+    /** Whether a host finds a volume at its LUN now. */
     boolean isServed(String volume) throws Exception {
-        int lun = lunOf(volume);
-        try (MultipathClient host = attach(lun)) {
-            return host.read(0, 1).length > 0;
-        } catch (HardError _) {
-            return false;
+        ScsiCommand command = ScsiCommand.readCapacity16(lunOf(volume));
+        String target = get(anyNode(), "/v1/status").path("target").asString();
+        SessionOptions options = SessionOptions.of(machines.port(anyNode(), 3260), target);
+        try (IscsiSession session = IscsiSession.login(options)) {
+            ScsiResult result = session.execute(command, Machines.TIMEOUT);
+            while (!result.isGood() && result.senseKey() == ScsiResult.UNIT_ATTENTION) {
+                result = session.execute(command, Machines.TIMEOUT);
+            }
+            return result.isGood() || result.senseKey() != ScsiResult.ILLEGAL_REQUEST;
         }
     }
 
     private MultipathClient attach(String volume) throws Exception {
-        return attach(lunOf(volume));
-    }
-
-    private MultipathClient attach(int lun) throws Exception {
+        int lun = lunOf(volume);
         String target = get(anyNode(), "/v1/status").path("target").asString();
         return MultipathClient.open(
                 running.stream()
