@@ -59,19 +59,23 @@ final class ConsoleIT {
     static void start() throws Exception {
         int offset = Integer.getInteger("ashlar.portOffset", 0);
         cluster = new DevCluster(HOME, directory.resolve("dev"), SITE, offset, List.of(), Map.of());
-        String welcome =
-                run(
-                        Map.of("ASHLAR_NO_BUILD", "1"),
-                        "dev",
-                        "--secure",
-                        "--detach",
-                        "--dir=" + cluster.directory(),
-                        "--address=" + SITE.address(1),
-                        "--port-offset=" + offset);
+        String welcome = startNodes();
         Matcher address = Pattern.compile("console +(https://\\S+)").matcher(welcome);
         assertThat(address.find()).as(welcome).isTrue();
         console = address.group(1);
         browser = new Browser(SITE.network());
+    }
+
+    /** Starts those that are down, and returns what the command prints. */
+    private static String startNodes() throws IOException, InterruptedException {
+        return run(
+                Map.of("ASHLAR_NO_BUILD", "1"),
+                "dev",
+                "--secure",
+                "--detach",
+                "--dir=" + cluster.directory(),
+                "--address=" + SITE.address(1),
+                "--port-offset=" + cluster.portOffset());
     }
 
     @AfterAll
@@ -254,7 +258,7 @@ final class ConsoleIT {
                         () ->
                                 browser.text(".charts")
                                                 .matches(
-                                                        "IOPS.*Reads:? [1-9].*Writes:? [1-9].*Throughput.*")
+                                                        "IOPS.*Reads ?[1-9].*Writes ?[1-9].*Throughput.*")
                                         && browser.text(".stages tfoot")
                                                 .matches(
                                                         "Mean, all stages [\\d.,]+ ms [\\d.,]+ ms.*"));
@@ -301,7 +305,7 @@ final class ConsoleIT {
         screenshots("nodes");
         browser.click("Overview");
         browser.awaitText("[aria-label=Health]", "NODE_DOWN");
-        assertThat(browser.text("header")).contains("Warning");
+        browser.awaitText("header", "Warning"); // it is critical until the failover is done
         screenshots("overview-degraded");
         browser.field("Mute NODE_DOWN").click();
         browser.submit("Mute");
@@ -362,8 +366,7 @@ final class ConsoleIT {
         assertThat(browser.text(".banner a")).isEqualTo("node 2 node 3");
         screenshots("unreachable");
 
-        cluster.startNode(1);
-        cluster.startNode(2);
+        startNodes();
         browser.await("the banner is gone", () -> browser.all(".banner").isEmpty());
         assertThat(browser.all("button.action:enabled")).isNotEmpty();
         assertThat(browser.takeErrors()).allMatch(error -> error.matches(".*(net::ERR_|503).*"));
