@@ -20,6 +20,9 @@ public final class FakeMetadata implements MetadataClient {
     public boolean inTouch = true;
     public boolean leader = true;
 
+    /** So many of the next read barriers fail, as on a node that still replays its log. */
+    public int failingBarriers;
+
     /** As if the node ended before it could say what it answered. */
     public boolean losesConclusions;
 
@@ -99,6 +102,11 @@ public final class FakeMetadata implements MetadataClient {
 
     @Override
     public synchronized void readBarrier(Executor executor, Consumer<Long> done) {
+        if (failingBarriers > 0) {
+            failingBarriers--;
+            executor.execute(() -> done.accept(-1L));
+            return;
+        }
         behind = inTouch ? null : behind;
         executor.execute(() -> done.accept(inTouch ? state().index() : -1));
     }

@@ -29,7 +29,7 @@ export class Session {
   }
 
   get hasQuorum() {
-    return this.local.data?.inTouch !== false;
+    return this.local.data?.inTouch !== false && this.local.error?.code !== "out_of_touch";
   }
 
   /** Why no change can be made now, if so. Every change that the console offers needs the role operator. */

@@ -98,6 +98,10 @@ final class Authenticator {
                     "this node does not know the token, and has no contact with a leader",
                     "ask another node, or add --local as root on a node");
         }
+        if (found.isEmpty()) {
+            // The barrier may have timed out: a node that has just started replays its log first.
+            found = control.current().access().tokenWithHash(hash);
+        }
         ApiToken token = found.orElseThrow(() -> refusal("the token is unknown or was revoked"));
         if (token.isExpiredAt(System.currentTimeMillis())) {
             Instant end =

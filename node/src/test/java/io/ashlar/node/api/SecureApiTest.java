@@ -267,6 +267,15 @@ class SecureApiTest {
         }
     }
 
+    /** Protects clients, which discard a token after a 401, from a node that has just started. */
+    @Test
+    void aNodeThatLagsDoesNotCallATokenUnknown() throws Exception {
+        fixture.metadata.failingBarriers = 2;
+        String token = Secrets.newApiToken();
+        assertRefused(send(token, "GET", "/v1/local", null), 503, "out_of_touch");
+        assertRefused(send(token, "GET", "/v1/local", null), 401, "unknown or was revoked");
+    }
+
     @Test
     void revokedAndExpiredTokensAreRefused() throws Exception {
         String token = token("ci", "operator", null);
