@@ -323,9 +323,9 @@ class TcpTransportTest {
     void streamsToFormerPeersEnd() {
         try (TestCluster cluster = new TestCluster()) {
             var first = cluster.start(1, 1);
-            cluster.start(2, 1);
+            var two = cluster.start(2, 1);
             first.transport.peers(List.of(node(2)));
-            await(() -> first.send(node(2), 1));
+            await(() -> first.send(node(2), 1) && first.liveness.isConnected(two.id()));
             first.transport.peers(List.of());
             await(() -> first.data.streams.size() == 2 && first.liveness.streams.size() == 2);
             assertThat(first.send(node(2), 1)).isFalse();
