@@ -143,7 +143,7 @@ final class UpgradeIT {
     /** From the frame of the node's newest snapshot, which it writes when it stops. */
     private static int snapshotVersion(int node) throws Exception {
         String newest =
-                "$(ls -t /var/lib/ashlar/raft/*/sm/snapshot.*[0-9] | grep -v md5 | head -1)";
+                "$(ls -t /var/lib/ashlar/raft/raft/*/sm/snapshot.* | grep -v md5 | head -1)";
         return Integer.parseInt(ssh(node, "od -An -j4 -N2 -tu2 --endian=big " + newest).strip());
     }
 
