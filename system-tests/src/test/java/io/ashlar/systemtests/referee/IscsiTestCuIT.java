@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(20)
 @ExtendWith(WithCluster.class)
+@Tag("interfaces")
 @Tag("needs.libiscsi-bin")
 final class IscsiTestCuIT {
     private static final String VOLUME = "conformance";
@@ -137,7 +138,6 @@ final class IscsiTestCuIT {
     }
 
     @Test
-    @Tag("interfaces")
     void conformsThroughAnotherNode(DevCluster cluster) throws Exception {
         conformsThroughNode(2, cluster);
     }
