@@ -26,6 +26,9 @@ public final class FakeMetadata implements MetadataClient {
     /** As if the node ended before it could say what it answered. */
     public boolean losesConclusions;
 
+    /** The next command gets no outcome, and read barriers fail from then on. */
+    public boolean losesLeaderAtNextCommand;
+
     /** What this node sees while it lags; it catches up by a command or a barrier of its own. */
     private @Nullable ControlState behind;
 
@@ -76,6 +79,7 @@ public final class FakeMetadata implements MetadataClient {
         }
         submitted.add(command);
         behind = null;
+        inTouch &= !losesLeaderAtNextCommand;
         Outcome outcome;
         if (inTouch && !(losesConclusions && command instanceof Command.ConcludeRequest)) {
             var result = ControlStateMachine.apply(state, state.index() + 1, command);

@@ -5,6 +5,9 @@ import io.ashlar.metadata.command.Outcome;
 
 /** A request that is not done, as the caller is told. */
 final class ApiException extends RuntimeException {
+    private static final String OUT_OF_TOUCH = "out_of_touch";
+    private static final String UNKNOWN_OUTCOME = "unknown_outcome";
+
     private final int status;
     private final ClusterSchemas.Failure failure;
 
@@ -28,6 +31,15 @@ final class ApiException extends RuntimeException {
         return new ApiException(404, "not_found", message, remedy);
     }
 
+    /** The node has no leader, and has changed nothing. */
+    static ApiException outOfTouch(String message, String remedy) {
+        return new ApiException(503, OUT_OF_TOUCH, message, remedy);
+    }
+
+    static ApiException unknownOutcome(String message, String remedy) {
+        return new ApiException(503, UNKNOWN_OUTCOME, message, remedy);
+    }
+
     /** What the state machine said. Its messages read "problem; remedy". */
     static ApiException of(Outcome.Rejected rejected) {
         String message = rejected.message();
@@ -42,6 +54,11 @@ final class ApiException extends RuntimeException {
             case IN_USE -> new ApiException(409, "in_use", problem, remedy);
             case VERSION -> new ApiException(409, "format_version", problem, remedy);
         };
+    }
+
+    /** Whether callers conclude from this error that the request has changed nothing. */
+    boolean impliesNoChange() {
+        return status == 404 || failure.code().equals(OUT_OF_TOUCH);
     }
 
     int status() {

@@ -92,9 +92,7 @@ final class Authenticator {
         ControlState state = isInTouch ? control.newestKnown() : control.newest();
         Optional<ApiToken> found = state.access().tokenWithHash(hash);
         if (found.isEmpty() && !isInTouch) {
-            throw new ApiException(
-                    503,
-                    "out_of_touch",
+            throw ApiException.outOfTouch(
                     "this node does not know the token, and has no contact with a leader",
                     "ask another node, or add --local as root on a node");
         }

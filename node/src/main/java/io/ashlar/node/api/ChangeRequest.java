@@ -41,6 +41,7 @@ final class ChangeRequest {
     private final long begunNanos;
     private @Nullable ControlState imagined;
     private int steps;
+    private boolean hasUnknownOutcome;
 
     /**
      * @param node this one
@@ -135,6 +136,15 @@ final class ChangeRequest {
     /** A command was applied, or another node has done a part and has told so itself. */
     void onStep() {
         steps++;
+    }
+
+    /** A command got no outcome in time, and may still be applied. */
+    void onUnknownOutcome() {
+        hasUnknownOutcome = true;
+    }
+
+    boolean mayHaveChanged() {
+        return steps > 0 || hasUnknownOutcome;
     }
 
     /** For the node that does it in this one's stead, which tells it in the audit log. */

@@ -53,13 +53,12 @@ final class Changes {
         try {
             response = ScopedValue.where(ChangeRequest.CURRENT, change).call(handler::get);
         } catch (ApiException e) {
-            if (before == null && e.status() == 404 && change.asked().step() > 0) {
-                // A 404 would tell the caller that nothing was changed.
-                throw new ApiException(
-                        503,
-                        "unknown_outcome",
-                        "the change was made, at least in part, but now " + e.getMessage(),
-                        "another request has deleted or renamed it; check before you retry");
+            if (change.mayHaveChanged()
+                    && e.impliesNoChange()
+                    && (before == null || e.status() == 503)) {
+                throw ApiException.unknownOutcome(
+                        "the change may have been made, but now " + e.getMessage(),
+                        "check before you retry");
             }
             if (before == null || e.status() == 503) {
                 throw e;

@@ -55,7 +55,7 @@ final class ControlAccess {
         }
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
-        if (await(done) < 0) {
+        if (await(done, -1L) < 0) {
             throw outOfTouch();
         }
         return newest();
@@ -68,7 +68,7 @@ final class ControlAccess {
     ControlState newestKnown() {
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
-        await(done.completeOnTimeout(-1L, LOOK_SECONDS, TimeUnit.SECONDS));
+        await(done.completeOnTimeout(-1L, LOOK_SECONDS, TimeUnit.SECONDS), -1L);
         return newest();
     }
 
@@ -119,11 +119,11 @@ final class ControlAccess {
 
     /** What is still under way when nobody waits any longer may be done yet. */
     private static Outcome outcome(CompletableFuture<Outcome> future) {
-        return await(
-                future.completeOnTimeout(
-                        new Outcome.Unknown("it is still under way"),
-                        TIMEOUT_SECONDS,
-                        TimeUnit.SECONDS));
+        Outcome outcome = await(future, new Outcome.Unknown("it is still under way"));
+        if (outcome instanceof Outcome.Unknown) {
+            ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
+        }
+        return outcome;
     }
 
     private static Outcome.Applied applied(Outcome outcome) {
@@ -131,32 +131,29 @@ final class ControlAccess {
             case Outcome.Applied applied -> applied;
             case Outcome.Rejected rejected -> throw ApiException.of(rejected);
             case Outcome.Unknown unknown ->
-                    throw new ApiException(
-                            503,
-                            "unknown_outcome",
+                    throw ApiException.unknownOutcome(
                             "the change may or may not have been made: " + unknown.message(),
                             "check before you retry; 'ashlar status' lists the nodes that are"
                                     + " down");
         };
     }
 
-    private static <T> T await(CompletableFuture<T> future) {
+    /** Returns {@code otherwise} after a timeout or an interrupt. */
+    private static <T> T await(CompletableFuture<T> future, T otherwise) {
         try {
-            return future.get(TIMEOUT_SECONDS + 1, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw outOfTouch();
+            return otherwise;
         } catch (TimeoutException e) {
-            throw outOfTouch();
+            return otherwise;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause());
         }
     }
 
     private static ApiException outOfTouch() {
-        return new ApiException(
-                503,
-                "out_of_touch",
+        return ApiException.outOfTouch(
                 "this node has no contact with a leader",
                 "start the nodes that are down ('ashlar status' names them), or ask another node");
     }

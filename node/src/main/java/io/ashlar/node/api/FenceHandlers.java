@@ -133,9 +133,7 @@ final class FenceHandlers {
     }
 
     private static ApiException unknown(String name) {
-        return new ApiException(
-                503,
-                "unknown_outcome",
+        return ApiException.unknownOutcome(
                 "no outcome was reported in time for the move of volume " + name,
                 "look at 'ashlar volume show " + name + "' before you try again");
     }

@@ -217,9 +217,7 @@ final class JoinHandlers {
         // Without a leader, a node that has just started may not have applied its log.
         if (!(isFirstVoter || isTaken || mayReplace)
                 || NodeAdmission.refusal(state, identity).isPresent()) {
-            throw new ApiException(
-                    503,
-                    "out_of_touch",
+            throw ApiException.outOfTouch(
                     "a new node or a new key needs a leader, and this node has no contact with one",
                     "start a majority of the voters first");
         }

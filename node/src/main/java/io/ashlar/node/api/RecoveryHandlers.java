@@ -26,9 +26,7 @@ final class RecoveryHandlers {
         boolean isCurrent = control.isInTouch();
         ControlState state = isCurrent ? control.current() : control.newest();
         if (!state.isFounded()) {
-            throw new ApiException(
-                    503,
-                    "out_of_touch",
+            throw ApiException.outOfTouch(
                     "this node has not loaded the control state yet",
                     "start a majority of the voters, or copy a backup from 'control-state' on a data disk");
         }

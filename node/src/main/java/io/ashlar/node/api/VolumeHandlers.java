@@ -281,8 +281,11 @@ final class VolumeHandlers {
                 control.submit(command.apply(volume));
                 return;
             } catch (ApiException e) {
+                if (e.status() != 409 || attempt == ATTEMPTS) {
+                    throw e;
+                }
                 VolumeRecord now = control.current().volumes().get(volume.id());
-                if (e.status() != 409 || attempt == ATTEMPTS || now == null) {
+                if (now == null) {
                     throw e;
                 }
                 volume = now;

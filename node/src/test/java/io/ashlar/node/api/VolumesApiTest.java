@@ -32,6 +32,41 @@ class VolumesApiTest extends ApiFixture {
         assertThat(failure(response, 503).code()).isEqualTo("unknown_outcome");
     }
 
+    /** Callers take out_of_touch for a refusal, and send the change to another node. */
+    @Test
+    void aCreationIsNotReportedAsRefusedIfTheLeaderIsLostAfterIt() {
+        metadata.watch(Runnable::run, state -> metadata.inTouch = state.volumeNamed("a").isEmpty());
+        ApiResponse response = send("POST", "/v1/volumes", "{\"name\": \"a\", \"bytes\": 4096}");
+        assertThat(metadata.state().volumeNamed("a")).isPresent();
+        assertThat(failure(response, 503).code()).isEqualTo("unknown_outcome");
+    }
+
+    /** A command without an outcome may still be applied, whatever the handler does next. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    DELETE | /v1/volumes/a              | ''
+                    DELETE | /v1/volumes/a/reservations | ''
+                    PATCH  | /v1/volumes/a              | {"bytes": 8192}
+                    """)
+    void aChangeIsNotReportedAsRefusedIfTheLeaderIsLostDuringIt(
+            String method, String path, String body) {
+        create("{\"name\": \"a\", \"bytes\": 4096}");
+        metadata.losesLeaderAtNextCommand = true;
+        assertThat(failure(send(method, path, body), 503).code()).isEqualTo("unknown_outcome");
+    }
+
+    @Test
+    void aChangeThatWasNeverSubmittedIsReportedAsRefused() {
+        metadata.inTouch = false;
+        int submitted = metadata.submitted.size();
+        ApiResponse response = send("POST", "/v1/volumes", "{\"name\": \"a\", \"bytes\": 4096}");
+        assertThat(failure(response, 503).code()).isEqualTo("out_of_touch");
+        assertThat(metadata.submitted).hasSize(submitted);
+    }
+
     /** Protects the way from a request to a volume, and its even spread over the nodes. */
     @Test
     void createsListsShowsAndDeletesAVolume() {
