@@ -109,6 +109,21 @@
   (let [[ok fail info] (for [outcome [:ok :fail :info]] (reduce + (map outcome (:operations results))))]
     (format "%,d operations: %,d ok, %,d failed, %,d indeterminate" (+ ok fail info) ok fail info)))
 
+(defn- shortened [text]
+  (re-find #".{0,200}" text))
+
+(defn- call-line [{:keys [from to process f argument outcome result error evidence?]}]
+  (let [seconds #(if % (format "%.3f" (/ % 1e9)) "-")]
+    (shortened (format "%s %8s %8s  process %s %s %s %s %s" (if evidence? "*" " ") (seconds from) (seconds to)
+                       process (name f) (pr-str argument) (name outcome) (or error (some-> result pr-str) "")))))
+
+(defn- anomaly-lines
+  "The first anomaly comes with its calls, since a CI job may keep nothing but its output."
+  [index {:keys [explanation text history]}]
+  (cons (str "    " explanation)
+        (map #(str "      " %) (concat (some-> text shortened vector)
+                                       (when (zero? index) (map call-line history))))))
+
 (defn summary
   "The results as lines of text."
   [results]
@@ -120,6 +135,5 @@
              [""]))
    (mapcat (fn [[id result]]
              (cons (format "%-15s %-8s %s" (name id) (verdict/label (:valid? result)) (:summary result))
-                   (for [anomaly (take 3 (:anomalies result))]
-                     (str "    " (:explanation anomaly) (some->> (:text anomaly) (re-find #".{1,200}") (str "\n      "))))))
+                   (mapcat anomaly-lines (range 3) (:anomalies result))))
            (:checkers results))))

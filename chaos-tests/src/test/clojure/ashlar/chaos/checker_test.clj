@@ -26,6 +26,12 @@
     false {:violations ["StatSN out of order"] :problems ["also this"]}
     false {:history (histories/history (w 0 1 1) (r 2 3 1) (w 4 5 2 :type :fail :hard-error? true))}))
 
+(deftest the-summary-shows-the-calls-of-an-anomaly
+  (let [history (histories/history (w 0 1 1) (w 2 3 2 :type :fail :error "refused") (r 4 5 2))
+        lines (checker/summary (checker/check (assoc good-run :history history)))]
+    (is (some #(re-find #"2\.000 +3\.000 .* write .* fail refused" %) lines))
+    (is (some #(re-find #"\* +4\.000 +5\.000 .* read .* ok" %) lines))))
+
 (deftest an-analysis-that-times-out-is-unknown
   (let [racing (for [i (range 60)]
                  (histories/call :admin (if (even? i) :create :delete) (/ i 100) (+ 1 (/ i 100)) {:name "v"}))
