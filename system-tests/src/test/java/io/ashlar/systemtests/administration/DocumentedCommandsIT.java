@@ -6,12 +6,17 @@ import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -48,6 +53,9 @@ final class DocumentedCommandsIT {
             Path files = Files.createDirectories(DIRECTORY.resolve("files"));
             Files.writeString(files.resolve("secret"), "correct-horse-1\n");
             Files.writeString(files.resolve("other"), "correct-horse-2\n");
+            Files.writeString(files.resolve("host.key"), nvmeKey("DHHC-1", 1));
+            Files.writeString(files.resolve("controller.key"), nvmeKey("DHHC-1", 2));
+            Files.writeString(files.resolve("tls.key"), nvmeKey("NVMeTLSkey-1", 3));
             Program.run(
                             TIMEOUT,
                             "qemu-img",
@@ -77,6 +85,17 @@ final class DocumentedCommandsIT {
         cluster.destroy();
     }
 
+    /** As nvme-cli prints a key: 32 bytes and their CRC-32, in Base64. */
+    private static String nvmeKey(String prefix, int seed) {
+        byte[] key = new byte[32];
+        new Random(seed).nextBytes(key);
+        CRC32 crc = new CRC32();
+        crc.update(key);
+        ByteBuffer bytes = ByteBuffer.allocate(36).order(ByteOrder.LITTLE_ENDIAN);
+        bytes.put(key).putInt((int) crc.getValue());
+        return prefix + ":01:" + Base64.getEncoder().encodeToString(bytes.array()) + ":\n";
+    }
+
     private static List<String> commands() throws IOException {
         List<String> commands = new ArrayList<>();
         for (String page : PAGES) {
@@ -101,6 +120,7 @@ final class DocumentedCommandsIT {
                 """
                 cd '%s'
                 HOST=iqn.1993-08.org.debian:01:abc
+                NQN=nqn.2014-08.org.nvmexpress:uuid:1f2e3d4c-5b6a-4978-8695-a4b3c2d1e0f9
                 ashlar() { '%s/bin/ashlar' "$@"; }
                 %s
                 """
