@@ -46,6 +46,8 @@ import tools.jackson.databind.JsonNode;
 final class SecureClusterIT {
     private static final String SECTION = "{directory: tls}";
     private static final String SHORT_LIVED = "{directory: tls, certificateLifetime: 20s}";
+    private static final String CONSOLE_PAGE =
+            "console/src/main/resources/io/ashlar/console/index.html";
     private static final String HOST = "iqn.2001-04.org.example:owner";
 
     @TempDir private static Path root;
@@ -258,7 +260,12 @@ final class SecureClusterIT {
     }
 
     private static void needsAToken() throws Exception {
-        for (String path : List.of("/", "/metrics", "/v1/status", "/v1/openapi.json", "/v1/join")) {
+        // The console's page is public, and is the same static file in every cluster.
+        Path page = Path.of(System.getProperty("ashlar.home"), CONSOLE_PAGE);
+        assertThat(curl("https://" + address(7480) + "/").orThrow().output())
+                .isEqualTo(Files.readString(page) + "200");
+        for (String path :
+                List.of("/other", "/metrics", "/v1/status", "/v1/openapi.json", "/v1/join")) {
             assertThat(curl("https://" + address(7480) + path).orThrow().output())
                     .contains("the request has no token")
                     .endsWith("401");
