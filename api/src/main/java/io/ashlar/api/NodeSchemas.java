@@ -128,6 +128,7 @@ public final class NodeSchemas {
      * @param links its outgoing data streams; absent from earlier releases
      * @param conditions that only it can see; absent from earlier releases
      * @param wallMillis its clock; absent from earlier releases
+     * @param canVote whether it votes in the control plane now; absent from earlier releases
      */
     public record Local(
             UUID cluster,
@@ -144,7 +145,8 @@ public final class NodeSchemas {
             @Nullable List<String> stalled,
             @Nullable List<DataLink> links,
             @Nullable List<HealthSchemas.Condition> conditions,
-            @Nullable Long wallMillis) {}
+            @Nullable Long wallMillis,
+            @Nullable Boolean canVote) {}
 
     /** Nothing from one node arrives at another one, though both live. */
     public record LostLink(int from, int to) {}

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param flushedIndex log index up to which its log is on stable storage
  * @param snapshotIndex log index of its newest snapshot, or -1
  * @param voters by the newest configuration in its log
+ * @param canVote whether this node votes now; a new voter does so shortly after {@code voters}
+ *     names it
  * @param isInTouch whether a leader was heard of, or as leader a majority, within a few timeouts
  */
 public record EngineStatus(
@@ -26,6 +28,7 @@ public record EngineStatus(
         long flushedIndex,
         long snapshotIndex,
         List<Voter> voters,
+        boolean canVote,
         boolean isInTouch) {
 
     /** What a node is in its cluster's log. */

@@ -11,8 +11,10 @@ import java.util.TreeSet;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
@@ -35,7 +37,22 @@ final class Statuses {
                 division.getRaftLog().getFlushIndex(),
                 snapshot == null ? -1 : snapshot.getIndex(),
                 Peers.fromRatis(division.getRaftConf().getCurrentPeers()),
+                canVote(division),
                 isInTouch(division, silenceMillisMax(electionMax)));
+    }
+
+    /**
+     * A new voter cannot replace a failed one while the former configuration still counts, nor
+     * before its engine has restarted with a vote.
+     */
+    private static boolean canVote(RaftServer.Division division) {
+        RaftConfiguration conf = division.getRaftConf();
+        RaftPeer self = conf.getPeer(division.getId(), RaftPeerRole.FOLLOWER);
+        Role role = role(division.getInfo());
+        return self != null
+                && role != Role.LISTENER
+                && role != Role.STOPPED
+                && (conf.getPreviousPeers().isEmpty() || conf.getPreviousPeers().contains(self));
     }
 
     private static long silenceMillisMax(Duration electionMax) {

@@ -80,7 +80,8 @@ final class ClusterHandlers {
                 stalled.isEmpty() ? null : stalled,
                 local.dataLinks().stream().map(LinkViews::dataLink).toList(),
                 local.conditions(),
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                local.canVote());
     }
 
     private NodeSchemas.Device device(LocalDevice device) {

@@ -88,7 +88,8 @@ final class ClusterViews {
                 HealthRules.hex(node.incarnation()),
                 node.failureDomain(),
                 node.weight(),
-                voters.contains(node.id()),
+                voters.contains(node.id())
+                        && (answer == null || !Boolean.FALSE.equals(answer.canVote())),
                 node.adminState().name(),
                 node.settings().heir().map(NodeId::value).orElse(null),
                 new NodeSchemas.Addresses(

@@ -34,6 +34,9 @@ public interface LocalNode {
     /** The nodes that vote in the control plane, as far as it has heard. */
     Set<NodeId> voters();
 
+    /** Whether this node votes now. A new voter does so shortly after {@link #voters} names it. */
+    boolean canVote();
+
     /**
      * Takes a node out of the control plane; if it votes, its vote goes to another. Fails with what
      * came in the way.

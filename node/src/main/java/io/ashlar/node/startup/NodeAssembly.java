@@ -705,6 +705,11 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
+        public boolean canVote() {
+            return server.status().canVote();
+        }
+
+        @Override
         public Set<NodeId> voters() {
             return server.status().voters().stream().map(Voter::node).collect(Collectors.toSet());
         }

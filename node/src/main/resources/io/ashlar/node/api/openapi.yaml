@@ -1973,6 +1973,7 @@ components:
         links: {type: [array, 'null'], items: {$ref: '#/components/schemas/DataLink'}, description: Its outgoing data streams that are up}
         conditions: {type: [array, 'null'], items: {$ref: '#/components/schemas/Condition'}, description: Health conditions that only it can see}
         wallMillis: {type: [integer, 'null'], format: int64, description: 'Its clock, in milliseconds since 1970'}
+        canVote: {type: [boolean, 'null'], description: Whether it votes in the control plane now}
     HealthReport:
       type: object
       required: [status, conditions, mutes]

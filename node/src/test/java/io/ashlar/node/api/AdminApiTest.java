@@ -100,6 +100,18 @@ class AdminApiTest extends ApiFixture {
         assertThat(get("/v1/status", ClusterSchemas.Status.class).lostLinks()).isNull();
     }
 
+    /** Whoever sees three voters may stop one of them, so the third must be able to vote. */
+    @Test
+    void aNewVoterIsShownOnlyWhenItCanVote() {
+        nodeTwoReports = "{\"canVote\": false}";
+        assertThat(get("/v1/status", ClusterSchemas.Status.class).nodes())
+                .extracting(node -> node.voter())
+                .containsExactly(true, false, true);
+        nodeTwoReports = "{\"canVote\": true}";
+        assertThat(get("/v1/status", ClusterSchemas.Status.class).nodes())
+                .allMatch(node -> node.voter());
+    }
+
     /** A node that answers but is stalled must not pass for healthy. */
     @Test
     void statusNamesStalledNodes() {

@@ -320,6 +320,11 @@ class ApiFixture {
         }
 
         @Override
+        public boolean canVote() {
+            return true;
+        }
+
+        @Override
         public Set<NodeId> voters() {
             return Set.of(new NodeId(1), new NodeId(2), new NodeId(3));
         }
@@ -395,7 +400,8 @@ class ApiFixture {
                                 stalled.get(node.id().value()),
                                 null,
                                 List.of(),
-                                System.currentTimeMillis()));
+                                System.currentTimeMillis(),
+                                null));
             }
         }
         answers.computeIfPresent(new NodeId(2), (_, answer) -> withReports(answer));

@@ -29,6 +29,7 @@ final class StallDetectorTest {
                                 committed,
                                 -1,
                                 List.of(),
+                                true,
                                 true));
         detector.check();
     }
