@@ -262,7 +262,9 @@ public final class StatusText {
             text.append("to come      ").append(coming).append(" groups\n");
         }
         boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0;
-        if (node.adminState().equals("DRAINING") && isEmpty) {
+        if (node.adminState().equals("DRAINING") && isEmpty && node.voter()) {
+            text.append("to go        its vote; keep it running until that has moved\n");
+        } else if (node.adminState().equals("DRAINING") && isEmpty) {
             text.append("to go        nothing: it is empty, and can be stopped and removed\n");
         } else if (node.adminState().equals("DRAINING")) {
             text.append("to go        ")

@@ -65,6 +65,14 @@ public interface MetadataClient {
         return true;
     }
 
+    /**
+     * Whether a node has a vote that a drain must wait for. False where the voters are fixed, as in
+     * the simulation.
+     */
+    default boolean hasMovableVote(NodeId node) {
+        return false;
+    }
+
     /** The nodes that vote, as this node's engine knows; none before it knows. */
     List<NodeId> voters();
 }

@@ -287,6 +287,11 @@ public final class MetadataServer implements AutoCloseable {
         }
 
         @Override
+        public boolean hasMovableVote(NodeId node) {
+            return voters().contains(node);
+        }
+
+        @Override
         public List<NodeId> voters() {
             return engine.status().voters().stream().map(Voter::node).toList();
         }

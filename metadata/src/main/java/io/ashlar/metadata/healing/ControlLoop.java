@@ -80,7 +80,7 @@ public final class ControlLoop {
         this.links = links;
         this.mover = mover;
         this.tick = tick;
-        this.steward = new PlacementController(rules);
+        this.steward = new PlacementController(rules, metadata::hasMovableVote);
     }
 
     /** A mover that takes ownership without asking the former owner, as after its failure. */

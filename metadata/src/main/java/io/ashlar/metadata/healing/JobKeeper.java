@@ -1,5 +1,6 @@
 package io.ashlar.metadata.healing;
 
+import java.util.function.Predicate;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
@@ -35,13 +36,16 @@ final class JobKeeper {
     private final Situation situation;
     private final ControlState state;
     private final int unevenGroups;
+    private final Predicate<NodeId> votes;
     private final JobStamp stamp;
     private final List<Command> commands = new ArrayList<>();
 
-    private JobKeeper(Situation situation, int unevenGroups, JobStamp stamp) {
+    private JobKeeper(
+            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
         this.situation = situation;
         this.state = situation.state();
         this.unevenGroups = unevenGroups;
+        this.votes = votes;
         this.stamp = stamp;
     }
 
@@ -50,8 +54,9 @@ final class JobKeeper {
      *
      * @param unevenGroups that ought to lie elsewhere for no reason but evenness
      */
-    static List<Command> step(Situation situation, int unevenGroups, JobStamp stamp) {
-        JobKeeper keeper = new JobKeeper(situation, unevenGroups, stamp);
+    static List<Command> step(
+            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
+        JobKeeper keeper = new JobKeeper(situation, unevenGroups, votes, stamp);
         situation.state().jobs().open().forEach(keeper::advance);
         keeper.beginRebuilds();
         keeper.beginRebalance();
@@ -196,7 +201,9 @@ final class JobKeeper {
                         .filter(volume -> volume.owner().node().equals(node))
                         .count();
         if (left == 0 && (volumes == 0 || !situation.rules().has(Rule.DRAIN_ALL))) {
-            return new Judgement(State.DONE, 0, "");
+            return votes.test(node)
+                    ? Judgement.running(0, "its vote has yet to move to another node that is up")
+                    : new Judgement(State.DONE, 0, "");
         }
         String obstacle = situation.obstacle(node);
         if (obstacle != null) {

@@ -46,6 +46,7 @@ public final class PlacementController {
     private static final int VOLUMES_MAX = 4;
 
     private final HealingRules rules;
+    private final Predicate<NodeId> votes;
     private final Silence silence = new Silence();
     private final Returns returns = new Returns();
     private final CopyPointTimes copyPoints = new CopyPointTimes();
@@ -53,9 +54,11 @@ public final class PlacementController {
 
     /**
      * @param rules {@link HealingRules#ALL} in every product
+     * @param votes whether a node has a vote; its drain is not done until it has none
      */
-    public PlacementController(HealingRules rules) {
+    public PlacementController(HealingRules rules, Predicate<NodeId> votes) {
         this.rules = rules;
+        this.votes = votes;
     }
 
     /**
@@ -100,7 +103,8 @@ public final class PlacementController {
             Planner.retarget(state, pool, situation.leaving(), situation.silent(), links)
                     .forEach(moves::take);
         }
-        List<Command> commands = new ArrayList<>(JobKeeper.step(situation, moves.uneven, stamp));
+        List<Command> commands =
+                new ArrayList<>(JobKeeper.step(situation, moves.uneven, votes, stamp));
         if (!state.recovery().isOpen()) {
             commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
         }

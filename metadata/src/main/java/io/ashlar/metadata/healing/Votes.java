@@ -1,5 +1,8 @@
 package io.ashlar.metadata.healing;
 
+import io.ashlar.metadata.state.JobRecord;
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.state.ControlState;
@@ -14,8 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who votes in the control plane: at least {@link #WANTED} nodes if there are so many, in
- * different failure domains if that can be, and none that is away. Pure; its changes are compared
- * and set by the engine, one vote at a time, so it takes no part in safety.
+ * different failure domains if possible, and none that is away, rebuilt or draining. Pure; the
+ * engine applies each change by compare-and-set, so this class takes no part in safety.
+ *
+ * <p>A step adds, removes or replaces one voter, and never leaves a configuration whose majority is
+ * not running: Ratis could neither commit nor undo it.
  */
 public final class Votes {
     /** A cluster that was founded with more keeps as many. */
@@ -44,32 +50,34 @@ public final class Votes {
     public static Step next(
             ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
         List<NodeRecord> heirs = heirs(state, voters, absent.silent());
+        List<NodeId> leaving = leaving(state, voters, leader, absent);
         if (heirs.isEmpty()) {
-            return new Step.Keep();
+            return leaving.stream()
+                    .filter(node -> goesWithoutHeir(state, node))
+                    .filter(node -> hasMajority(others(voters, node), absent.silent()))
+                    .findFirst()
+                    .map(node -> remove(voters, node, leader, leaving, absent.silent()))
+                    .orElse(new Step.Keep());
         }
-        for (Voter voter : voters) {
-            if (absent.away().contains(voter.node())) {
-                return replace(state, voters, voter.node(), heirs, leader, absent.silent());
+        if (!leaving.isEmpty()) {
+            NodeId gone = leaving.getFirst();
+            NodeRecord heir =
+                    heirs.stream()
+                            .filter(node -> namedHeir(state, gone).equals(Optional.of(node.id())))
+                            .findFirst()
+                            .orElseGet(() -> best(state, others(voters, gone), heirs));
+            if (voters.size() <= 2) {
+                // Ratis refuses to replace half of the voters at once.
+                return new Step.Change(with(voters, heir));
             }
-        }
-        for (Voter voter : voters) {
-            NodeRecord node = state.nodes().get(voter.node());
-            List<NodeRecord> heir =
-                    node == null
-                            ? List.of()
-                            : heirs.stream()
-                                    .filter(n -> node.settings().heir().equals(Optional.of(n.id())))
-                                    .toList();
-            if (!heir.isEmpty()) {
-                return replace(state, voters, voter.node(), heir, leader, absent.silent());
-            }
+            return gone.equals(leader)
+                    ? handOver(voters, leader, leaving, absent.silent())
+                    : new Step.Change(with(others(voters, gone), heir));
         }
         // An even number is left where a voter has given up its vote in order to rejoin.
         if (voters.size() % 2 == 0
                 || (voters.size() < WANTED && voters.size() + heirs.size() >= WANTED)) {
-            List<Voter> more = new ArrayList<>(voters);
-            more.add(voter(best(state, voters, heirs)));
-            return new Step.Change(List.copyOf(more));
+            return new Step.Change(with(voters, best(state, voters, heirs)));
         }
         return spread(state, voters, heirs, leader);
     }
@@ -80,18 +88,68 @@ public final class Votes {
      */
     public static Optional<List<Voter>> without(
             ControlState state, List<Voter> voters, NodeId node, Set<NodeId> silent) {
-        List<Voter> others = voters.stream().filter(v -> !v.node().equals(node)).toList();
+        List<Voter> others = others(voters, node);
         List<NodeRecord> heirs =
                 heirs(state, voters, silent).stream().filter(n -> !n.id().equals(node)).toList();
         if (others.size() == voters.size()) {
             return Optional.of(voters);
         }
         if (heirs.isEmpty()) {
-            return others.size() >= WANTED ? Optional.of(others) : Optional.empty();
+            boolean isEnough = others.size() >= WANTED || isDraining(state, node);
+            return Optional.of(others).filter(rest -> isEnough && hasMajority(rest, silent));
         }
-        List<Voter> changed = new ArrayList<>(others);
-        changed.add(voter(best(state, others, heirs)));
-        return Optional.of(List.copyOf(changed));
+        return Optional.of(with(others, best(state, others, heirs)));
+    }
+
+    /**
+     * The voters that should lose their vote, most urgent first: those that are gone, then those
+     * with a named replacement. The leader is last among equals, because it must hand over first.
+     */
+    private static List<NodeId> leaving(
+            ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
+        return voters.stream()
+                .map(Voter::node)
+                .filter(node ->
+                        absent.away().contains(node)
+                                || isDraining(state, node)
+                                || (absent.silent().contains(node) && isRebuilt(state, node)))
+                .sorted(
+                        Comparator.comparing((NodeId node) -> !absent.silent().contains(node))
+                                .thenComparing(node -> namedHeir(state, node).isEmpty())
+                                .thenComparing(leader::equals))
+                .toList();
+    }
+
+    private static boolean isDraining(ControlState state, NodeId node) {
+        NodeRecord record = state.nodes().get(node);
+        return record != null && record.adminState() == AdminState.DRAINING;
+    }
+
+    private static boolean isRebuilt(ControlState state, NodeId node) {
+        return Optional.ofNullable(state.nodes().get(node))
+                .flatMap(record -> Situation.lastRebuild(state, record))
+                .filter(job -> job.isRunning() || job.state() == JobRecord.State.DONE)
+                .isPresent();
+    }
+
+    private static Optional<NodeId> namedHeir(ControlState state, NodeId node) {
+        return Optional.ofNullable(state.nodes().get(node))
+                .flatMap(record -> record.settings().heir());
+    }
+
+    /**
+     * Whether a vote is given up although no node can take it. That costs redundancy, so it waits
+     * until the drain has emptied the node. Two nodes have no redundancy to lose.
+     */
+    private static boolean goesWithoutHeir(ControlState state, NodeId node) {
+        return isDraining(state, node)
+                && (state.nodes().size() == 2
+                        || state.placementGroups().values().stream()
+                                .noneMatch(group -> Situation.holds(group, node)));
+    }
+
+    private static boolean hasMajority(List<Voter> voters, Set<NodeId> silent) {
+        return 2 * voters.stream().filter(v -> !silent.contains(v.node())).count() > voters.size();
     }
 
     /** Nodes that could be given a vote, by id. */
@@ -113,37 +171,41 @@ public final class Votes {
                 (a, b) -> Boolean.compare(b.node().equals(leader), a.node().equals(leader)));
         for (Voter voter : leaderFirst) {
             String domain = domain(state, voter.node());
-            List<Voter> others =
-                    voters.stream().filter(v -> !v.node().equals(voter.node())).toList();
+            List<Voter> others = others(voters, voter.node());
             NodeRecord heir = best(state, others, heirs);
             if (domain != null
                     && !domains.add(domain)
                     && !domains(state, voters).contains(heir.failureDomain())) {
-                return replace(state, voters, voter.node(), List.of(heir), leader, Set.of());
+                return new Step.Change(with(others, heir));
             }
         }
         return new Step.Keep();
     }
 
-    private static Step replace(
-            ControlState state,
+    private static Step remove(
             List<Voter> voters,
             NodeId gone,
-            List<NodeRecord> heirs,
             NodeId leader,
+            List<NodeId> leaving,
             Set<NodeId> silent) {
-        List<Voter> others = voters.stream().filter(v -> !v.node().equals(gone)).toList();
-        if (gone.equals(leader)) {
-            return others.stream()
-                    .map(Voter::node)
-                    .filter(node -> !silent.contains(node))
-                    .findFirst()
-                    .<Step>map(Step.HandOver::new)
-                    .orElse(new Step.Keep());
-        }
-        List<Voter> changed = new ArrayList<>(others);
-        changed.add(voter(best(state, others, heirs)));
-        return new Step.Change(List.copyOf(changed));
+        return gone.equals(leader)
+                ? handOver(voters, leader, leaving, silent)
+                : new Step.Change(others(voters, gone));
+    }
+
+    /** Prefers a voter that stays. */
+    private static Step handOver(
+            List<Voter> voters, NodeId leader, List<NodeId> leaving, Set<NodeId> silent) {
+        return others(voters, leader).stream()
+                .map(Voter::node)
+                .filter(node -> !silent.contains(node))
+                .min(Comparator.comparing(leaving::contains))
+                .<Step>map(Step.HandOver::new)
+                .orElse(new Step.Keep());
+    }
+
+    private static List<Voter> others(List<Voter> voters, NodeId node) {
+        return voters.stream().filter(voter -> !voter.node().equals(node)).toList();
     }
 
     /** Of these nodes, none of which votes, the first in a domain where nobody else does. */
@@ -171,7 +233,8 @@ public final class Votes {
         return record == null ? null : record.failureDomain();
     }
 
-    private static Voter voter(NodeRecord node) {
-        return new Voter(node.id(), node.addresses().raft());
+    private static List<Voter> with(List<Voter> voters, NodeRecord node) {
+        Voter added = new Voter(node.id(), node.addresses().raft());
+        return Stream.concat(voters.stream(), Stream.of(added)).toList();
     }
 }

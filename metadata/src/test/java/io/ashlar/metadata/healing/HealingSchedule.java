@@ -65,7 +65,10 @@ final class HealingSchedule {
 
     HealingSchedule(long seed, HealingRules rules) {
         this.random = new Random(seed);
-        this.stewards = List.of(new PlacementController(rules), new PlacementController(rules));
+        this.stewards =
+                List.of(
+                        new PlacementController(rules, _ -> false),
+                        new PlacementController(rules, _ -> false));
         found();
     }
 

@@ -44,7 +44,9 @@ class PlacementControllerTest {
     private static final int SOON = 12;
 
     private final Fixture cluster = new Fixture();
-    private final PlacementController steward = new PlacementController(HealingRules.ALL);
+    private final Set<NodeId> voters = new TreeSet<>();
+    private final PlacementController steward =
+            new PlacementController(HealingRules.ALL, voters::contains);
     private final Set<NodeId> silent = new TreeSet<>();
     private long nowNanos;
     private int replicasMoved;
@@ -399,6 +401,20 @@ class PlacementControllerTest {
         assertThat(count(false).values()).containsOnly(48);
         assertThat(last().kind()).isInstanceOf(JobKind.Rebalance.class);
         assertThat(last().state()).isEqualTo(JobRecord.State.DONE);
+    }
+
+    @Test
+    void aDrainIsNotDoneWhileTheNodeVotes() {
+        found(4, 3);
+        voters.add(new NodeId(2));
+        cluster.applied(new Command.StartJob(new JobKind.Drain(new NodeId(2)), Fixture.STAMP));
+        settle();
+        assertThat(count(false)).doesNotContainKey(new NodeId(2));
+        assertThat(only().state()).isEqualTo(JobRecord.State.RUNNING);
+        assertThat(only().note()).contains("vote");
+        voters.clear();
+        step();
+        assertThat(only().state()).isEqualTo(JobRecord.State.DONE);
     }
 
     @Test

@@ -118,8 +118,8 @@ final class NodeHandlers {
                             + node.value()
                             + " cannot be taken out of the control plane: "
                             + cause.getMessage(),
-                    "see that a majority of the voters and another node are up and active, then"
-                            + " remove it again");
+                    "see that a majority of the voters and another node are up and active, or drain"
+                            + " it first; then remove it again");
         }
     }
 }

@@ -281,7 +281,10 @@ final class ClusterChangesIT {
         String number = Integer.toString(node);
         Program.Result refused = cluster.ashlar(1, "node", "remove", number);
         assertThat(refused.exitCode()).as("it still runs").isEqualTo(1);
-        assertThat(Placement.voters(cluster)).containsExactly(1, 2, 3);
+        Waiting.until(
+                "the drain has moved the vote",
+                TIMEOUT,
+                () -> Placement.voters(cluster).equals(List.of(1, 3, ADDED)));
         cluster.killNode(node);
         Waiting.until(
                 "node " + node + " is removed",
