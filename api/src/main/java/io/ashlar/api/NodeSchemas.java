@@ -198,4 +198,18 @@ public final class NodeSchemas {
      * @param failureDomain empty for the one of its configuration; if absent it stays
      */
     public record NodeSettings(@Nullable Integer weight, @Nullable String failureDomain) {}
+
+    /**
+     * Whether nodes can be stopped together now.
+     *
+     * @param reasons empty if they can
+     */
+    public record StopCheck(boolean ok, List<Integer> nodes, List<StopObstacle> reasons) {}
+
+    /**
+     * What stopping the nodes would cause.
+     *
+     * @param code the health code that it would raise
+     */
+    public record StopObstacle(String code, String message, String remedy) {}
 }

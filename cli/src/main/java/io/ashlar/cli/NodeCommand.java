@@ -8,6 +8,7 @@ import io.ashlar.cli.setup.JoinCommand;
 import io.ashlar.cli.setup.RejoinCommand;
 import io.ashlar.cli.setup.RunCommand;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,6 +61,37 @@ final class NodeCommand {
         connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
     }
 
+    @Command(
+            name = "ok-to-stop",
+            description = {
+                "Check whether nodes can be stopped together now, without losing the Raft majority"
+                        + " or the availability of a placement group.",
+                "The exit code is 0 if they can. Otherwise it is 1, and the reasons are printed."
+            })
+    int okToStop(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", arity = "1..*", description = "Their ids.")
+                    List<Integer> nodes) {
+        String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+        JsonNode json = connection.client().get("/v1/ok-to-stop?nodes=" + ids);
+        connection.print(json, () -> verdict(Views.of(json, NodeSchemas.StopCheck.class)));
+        return json.path("ok").asBoolean(false) ? CliException.EXIT_OK : CliException.EXIT_FAILED;
+    }
+
+    private static String verdict(NodeSchemas.StopCheck check) {
+        StringBuilder text =
+                new StringBuilder(check.nodes().size() == 1 ? "node " : "nodes ")
+                        .append(
+                                check.nodes().stream()
+                                        .map(String::valueOf)
+                                        .collect(Collectors.joining(", ")))
+                        .append(check.ok() ? " can be stopped\n" : " must not be stopped now:\n");
+        for (NodeSchemas.StopObstacle reason : check.reasons()) {
+            text.append("  %s; %s\n".formatted(reason.message(), reason.remedy()));
+        }
+        return text.toString();
+    }
+
     @Command(name = "cordon", description = "Place nothing new on a node; its existing data stays.")
     void cordon(
             @Mixin Connection connection,
@@ -70,7 +102,7 @@ final class NodeCommand {
     @Command(
             name = "drain",
             description = {
-                "Move everything off a node: replicas, primaries, and the ownership of volumes.",
+                "Move everything off a node: replicas, primaries, volumes and its vote.",
                 "The drain runs as a background job; see 'ashlar job list'.",
                 "Cancelling it, or 'ashlar node uncordon', makes the node active again."
             })

@@ -83,6 +83,8 @@ class ContractTest {
                             + " \"id\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
         } else if (path.equals("/v1/health")) {
             answer = "{\"status\": \"OK\", \"conditions\": [], \"mutes\": []}";
+        } else if (path.startsWith("/v1/ok-to-stop")) {
+            answer = "{\"ok\": true, \"nodes\": [2], \"reasons\": []}";
         } else if (path.endsWith("/import")) {
             answer = "{\"isReady\": true, \"stream\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
         } else if (path.startsWith("/v1/stream-keys")) {

@@ -64,7 +64,7 @@ final class LocalCluster implements AutoCloseable {
                         keepEntries));
     }
 
-    private LocalCluster(Path root, int count, int founding, Timing timing) {
+    LocalCluster(Path root, int count, int founding, Timing timing) {
         this.root = root;
         this.timing = timing;
         this.voters = voters(count);

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.healing;
 
-import java.util.function.Predicate;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Begins the jobs that nobody needs to ask for, and says of all how far they are and when they have

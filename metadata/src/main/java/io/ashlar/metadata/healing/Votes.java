@@ -1,18 +1,18 @@
 package io.ashlar.metadata.healing;
 
-import io.ashlar.metadata.state.JobRecord;
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

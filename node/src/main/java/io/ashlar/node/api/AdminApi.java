@@ -107,6 +107,8 @@ public final class AdminApi {
                     nodes.remove(of(p, "node"));
                     return ApiResponse.empty();
                 });
+        StopCheckHandler stops = new StopCheckHandler(control, cluster);
+        get("/v1/ok-to-stop", (r, p) -> ApiResponse.ok(stops.check(r.query("nodes"))));
         PoolHandlers pools = new PoolHandlers(control);
         numbered("/v1/pools", r -> pools.list(), VolumeSchemas.Pool::id);
         add(

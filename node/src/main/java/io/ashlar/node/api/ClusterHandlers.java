@@ -13,6 +13,7 @@ import io.ashlar.node.health.ClusterSurvey;
 import io.ashlar.node.health.HealthChecks;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Requests that read: status, nodes, placement groups. They answer without a leader too. */
 final class ClusterHandlers {
@@ -44,13 +45,15 @@ final class ClusterHandlers {
     ClusterSurvey survey(ControlState state) {
         long askedMillis = System.currentTimeMillis();
         Map<NodeId, NodeSchemas.Local> answers = answers(state);
-        ClusterViews views = new ClusterViews(state, answers, local.voters());
+        Set<NodeId> voters = local.voters();
+        ClusterViews views = new ClusterViews(state, answers, voters);
         return new ClusterSurvey(
                 local.self().node(),
                 control.isInTouch(),
                 state,
                 answers,
                 views.nodes(),
+                voters,
                 views.groupsByPool(),
                 LinkViews.lost(answers.values()),
                 state.jobs().all().values().stream()

@@ -69,6 +69,18 @@ final class HealthRules {
                 && !hasFailed(member);
     }
 
+    /** The members that are in sync and could take over as the primary. */
+    List<NodeId> fitMembers(PgConfig group) {
+        return group.members().values().stream()
+                .filter(this::isLive)
+                .map(Member::node)
+                .filter(id -> {
+                    NodeRecord node = state.nodes().get(id);
+                    return node != null && isFit(node);
+                })
+                .toList();
+    }
+
     private boolean hasFailed(Member member) {
         NodeSchemas.Local answer = answers.get(member.node());
         return answer != null

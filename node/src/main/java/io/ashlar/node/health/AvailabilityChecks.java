@@ -2,6 +2,7 @@ package io.ashlar.node.health;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.metadata.healing.Votes;
 import java.util.function.Consumer;
 
 /** The Raft quorum and the placement groups. */
@@ -25,6 +26,33 @@ final class AvailabilityChecks {
         } else {
             // Only with a leader: a stale view would blame groups that others serve.
             survey.groups().forEach((pool, groups) -> checkPool(pool, groups, raise));
+            checkQuorum(survey, raise);
+        }
+    }
+
+    /** A cluster of one or two nodes cannot have a spare voter, and is not warned. */
+    private static void checkQuorum(ClusterSurvey survey, Consumer<Condition> raise) {
+        Quorum quorum = Quorum.of(survey);
+        if (quorum.spare() > 0 || survey.nodes().size() < Votes.WANTED) {
+            return;
+        }
+        String message =
+                "the Raft majority has no spare: %s of %s voters are known to work"
+                        .formatted(quorum.working().size(), quorum.voters().size());
+        if (quorum.missing().isEmpty()) {
+            raise.accept(
+                    HealthCode.QUORUM_AT_RISK.about(
+                            Subjects.CLUSTER,
+                            message,
+                            "stop no voter; three voters need three nodes that are up and active"));
+        }
+        for (int node : quorum.missing()) {
+            raise.accept(
+                    HealthCode.QUORUM_AT_RISK.about(
+                            Subjects.node(node),
+                            message + ", and node " + node + " is not",
+                            "stop no other voter; bring it back, or move its vote with 'ashlar node"
+                                    + " rebuild %s'".formatted(node)));
         }
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.metadata.planning.Links.Link;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 
@@ -16,6 +17,7 @@ import java.util.SortedSet;
  * @param self the node that has collected it
  * @param isInTouch whether that node is in contact with a Raft leader
  * @param answers of the nodes that answered, including this one
+ * @param voters of the Raft configuration, including those that cannot vote yet
  * @param groups by the name of their pool
  * @param askedMillis wall clock when the nodes were asked
  * @param nowMillis wall clock when all had answered
@@ -26,6 +28,7 @@ public record ClusterSurvey(
         ControlState state,
         Map<NodeId, NodeSchemas.Local> answers,
         List<NodeSchemas.Node> nodes,
+        Set<NodeId> voters,
         SortedMap<String, ClusterSchemas.Groups> groups,
         SortedSet<Link> lostLinks,
         List<ClusterSchemas.Job> jobs,

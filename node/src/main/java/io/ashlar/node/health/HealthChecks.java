@@ -22,8 +22,12 @@ public final class HealthChecks {
                     HealthCode.NOT_FOUNDED.name(),
                     HealthCode.GROUPS_UNAVAILABLE.name(),
                     HealthCode.GROUPS_DEGRADED.name(),
+                    HealthCode.QUORUM_AT_RISK.name(),
                     HealthCode.NODE_DOWN.name(),
                     HealthCode.DRAIN_BLOCKED.name());
+
+    private static final Set<HealthCode> NODE_OUTAGES =
+            Set.of(HealthCode.NODE_DOWN, HealthCode.NODE_STALLED, HealthCode.NODE_OUT_OF_TOUCH);
 
     private HealthChecks() {}
 
@@ -69,10 +73,19 @@ public final class HealthChecks {
 
     private static Condition applyMutes(Condition condition, List<HealthMute> mutes) {
         return mutes.stream()
-                .filter(mute -> mute.covers(condition.code(), condition.subject()))
+                .filter(mute -> covers(mute, condition))
                 .max(Comparator.comparingLong(HealthMute::untilMillis))
                 .map(mute -> condition.withMute(view(mute).until()))
                 .orElse(condition);
+    }
+
+    /** Muting a node's outage, as for planned work, also mutes the absence of its vote. */
+    private static boolean covers(HealthMute mute, Condition condition) {
+        return mute.covers(condition.code(), condition.subject())
+                || (condition.code().equals(HealthCode.QUORUM_AT_RISK.name())
+                        && !condition.subject().equals(Subjects.CLUSTER)
+                        && NODE_OUTAGES.stream()
+                                .anyMatch(code -> mute.covers(code.name(), condition.subject())));
     }
 
     public static Mute view(HealthMute mute) {

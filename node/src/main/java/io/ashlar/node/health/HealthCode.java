@@ -16,6 +16,7 @@ public enum HealthCode {
     NOT_FOUNDED(CRITICAL, "No volume can be created."),
     GROUPS_UNAVAILABLE(CRITICAL, "I/O to these placement groups waits, and then fails."),
     GROUPS_DEGRADED(WARNING, "Volumes are available, with fewer replicas than the pool asks for."),
+    QUORUM_AT_RISK(WARNING, "If one more voter fails, nothing can change or fail over."),
     NODE_DOWN(WARNING, "Hosts lose their paths to it, and its replicas fall behind."),
     NODE_STALLED(WARNING, "Other nodes take over its volumes and placement groups."),
     NODE_OUT_OF_TOUCH(WARNING, "It does not learn of changes, and cannot take over from others."),

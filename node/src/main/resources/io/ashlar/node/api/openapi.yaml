@@ -241,6 +241,21 @@ paths:
       responses:
         '200': {description: The updated node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/ok-to-stop:
+    get:
+      operationId: checkStop
+      tags: [nodes]
+      summary: Whether nodes can be stopped together now.
+      description: >-
+        They can if a majority of the voters remains, and every placement group with a replica on
+        them keeps enough replicas in sync to accept writes. Nodes that are down, stalled or without
+        a leader count as stopped. The answer reserves nothing. A node without a leader answers 503.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [node ok-to-stop]
+      parameters: [{name: nodes, in: query, required: true, description: 'Node ids, separated by commas', schema: {type: string}}]
+      responses:
+        '200': {description: The verdict, content: {application/json: {schema: {$ref: '#/components/schemas/StopCheck'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/replace:
     parameters: [{$ref: '#/components/parameters/Node'}]
     post:
@@ -2719,6 +2734,20 @@ components:
       additionalProperties: false
       properties:
         state: {type: [string, 'null'], enum: [ACTIVE, CORDONED, DRAINING, null]}
+    StopCheck:
+      type: object
+      required: [ok, nodes, reasons]
+      properties:
+        ok: {type: boolean, description: Whether the nodes can be stopped together}
+        nodes: {type: array, items: {type: integer}}
+        reasons: {type: array, items: {$ref: '#/components/schemas/StopObstacle'}, description: Empty if they can}
+    StopObstacle:
+      type: object
+      required: [code, message, remedy]
+      properties:
+        code: {type: string, description: 'The health code that the stop would raise: `NO_QUORUM` or `GROUPS_UNAVAILABLE`'}
+        message: {type: string}
+        remedy: {type: string}
     ReplaceNode:
       type: object
       additionalProperties: false

@@ -14,6 +14,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
@@ -41,6 +42,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
@@ -83,6 +85,17 @@ class HealthCodesTest extends ApiFixture {
                 .contains("| `%s` | %s |".formatted(code, lower(code.severity())));
     }
 
+    @Test
+    void mutingADownNodeAlsoMutesItsMissingVote() {
+        long now = System.currentTimeMillis();
+        down.add(2);
+        metadata.apply(
+                new Command.MuteHealth(new HealthMute("NODE_DOWN", "node/2", now + 60_000), now));
+        assertThat(find(report(), HealthCode.QUORUM_AT_RISK))
+                .singleElement()
+                .matches(condition -> condition.mutedUntil() != null);
+    }
+
     private static String lower(Severity severity) {
         return severity.name().toLowerCase(Locale.ROOT);
     }
@@ -107,7 +120,7 @@ class HealthCodesTest extends ApiFixture {
                 yield new Problem("cluster", () -> metadata.replaceState(founded));
             }
             case GROUPS_UNAVAILABLE, GROUPS_DEGRADED -> stop(2, "pool/default");
-            case NODE_DOWN -> stop(2, "node/2");
+            case NODE_DOWN, QUORUM_AT_RISK -> stop(2, "node/2");
             case NODE_STALLED -> reports("node/2", "{'stalled': ['data loop 0']}");
             case NODE_OUT_OF_TOUCH -> reports("node/2", "{'inTouch': false}");
             case LINK_LOST -> {

@@ -311,6 +311,11 @@ final class EveryVerbIT {
     }
 
     private static void nodes(DevCluster cluster, Verbs verbs) throws Exception {
+        Waiting.until(
+                "node 3 can be stopped",
+                TIMEOUT,
+                () -> cluster.api(1).get("/v1/ok-to-stop?nodes=3").path("ok").asBoolean());
+        verbs.run("node ok-to-stop", "3");
         verbs.run("node cordon", "3");
         verbs.run("node uncordon", "3");
         verbs.run("node set", "3", "--weight", "auto");
