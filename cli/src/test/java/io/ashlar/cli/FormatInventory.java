@@ -1,8 +1,11 @@
 package io.ashlar.cli;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.ashlar.common.Check;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.metadata.command.Command;
@@ -10,6 +13,7 @@ import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.replication.PeerMessage;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -33,7 +37,8 @@ import java.util.stream.Collectors;
 
 /**
  * What defines the formats that nodes exchange and store, as lines of text: the records and enums
- * in messages, commands and the control state, the constants of the codecs, and the golden files.
+ * in messages, commands and the control state, the constants of the codecs, the fields of the
+ * protobuf schema, and the golden files.
  */
 final class FormatInventory {
     /** The classes whose constants are codes, offsets and limits of a format. */
@@ -67,6 +72,7 @@ final class FormatInventory {
         }
         List.of(Command.class, Outcome.class, ControlState.class, StateBackup.class, Survey.class)
                 .forEach(this::addType);
+        Proto.getDescriptor().getMessageTypes().forEach(this::addMessage);
         var importer =
                 new ClassFileImporter()
                         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS);
@@ -74,7 +80,9 @@ final class FormatInventory {
             if (found.isAssignableTo(PeerMessage.class)) {
                 addType(found.reflect());
             }
-            if (CODECS.matcher(found.getName()).matches() && !found.isAnonymousClass()) {
+            if (CODECS.matcher(found.getName()).matches()
+                    && !found.isAnonymousClass()
+                    && !found.getPackageName().equals(Proto.class.getPackageName())) {
                 addConstants(found.reflect());
             }
         }
@@ -108,6 +116,32 @@ final class FormatInventory {
                 }
             }
         }
+    }
+
+    private void addMessage(Descriptor message) {
+        for (FieldDescriptor field : message.getFields()) {
+            String type =
+                    switch (field.getType()) {
+                        case MESSAGE -> field.getMessageType().getName();
+                        case ENUM -> field.getEnumType().getName();
+                        default -> field.getType().name();
+                    };
+            Check.argument(!field.isMapField(), "%s is a map, which has no order", field);
+            lines.add(
+                    "fixed proto %s.%s = %d %s%s"
+                            .formatted(
+                                    message.getName(),
+                                    field.getName(),
+                                    field.getNumber(),
+                                    field.isRepeated() ? "repeated " : "",
+                                    type));
+            if (field.getType() == FieldDescriptor.Type.ENUM) {
+                for (var value : field.getEnumType().getValues()) {
+                    lines.add("fixed proto %s.%s = %d".formatted(type, value, value.getNumber()));
+                }
+            }
+        }
+        message.getNestedTypes().forEach(this::addMessage);
     }
 
     private void addType(Type type) {

@@ -65,11 +65,14 @@ class FormatLockTest {
     @Test
     void laterCommandsAndMessagesNameTheirVersion() throws IOException {
         List<String> baseline = Files.readAllLines(fileOf(FormatVersion.BASELINE));
+        List<String> second = Files.readAllLines(fileOf(2));
         inventory
                 .records()
                 .forEach((line, record) -> {
                     boolean isCommand = Command.class.isAssignableFrom(record);
-                    if ((isCommand || PeerMessage.class.isAssignableFrom(record))
+                    if (Command.Version2.class.isAssignableFrom(record)) {
+                        assertThat(second).as("the commands of version 2" + HELP).contains(line);
+                    } else if ((isCommand || PeerMessage.class.isAssignableFrom(record))
                             && !baseline.contains(line)) {
                         assertThat(record.getDeclaredMethods())
                                 .as("the methods of " + line + HELP)

@@ -47,6 +47,11 @@ public final class FakeMetadata implements MetadataClient {
         state = other;
     }
 
+    /** Sets the active format version, even to an older one. */
+    public synchronized void activate(int format) {
+        state = state.withVersions(state.versions().withActive(format));
+    }
+
     /** As if this node had not heard of some commands that others had answered. */
     public synchronized void lag(Command... missed) {
         ControlState seen = state;

@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Planner;
@@ -36,6 +37,7 @@ public final class Fixtures {
     /** Three registered nodes with incarnations 101 to 103, and a pool of 64 groups. */
     public static FakeMetadata founded() {
         FakeMetadata metadata = new FakeMetadata();
+        metadata.activate(FormatVersion.NEWEST.number());
         metadata.apply(new Command.InitializeCluster(CLUSTER));
         for (int id = 1; id <= 3; id++) {
             metadata.apply(new Command.RegisterNode(node(id, 100 + id)));

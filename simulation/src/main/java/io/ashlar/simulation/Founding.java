@@ -1,5 +1,7 @@
 package io.ashlar.simulation;
 
+import io.ashlar.common.Build;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
@@ -52,8 +54,10 @@ record Founding(
                         // who is away for that long has lost its cache, too
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
         for (SimNode node : nodes) {
-            log.applySurely(new Command.RegisterNode(node.record()));
+            log.applySurely(
+                    new Command.Announce(new Command.RegisterNode(node.record()), Build.CURRENT));
         }
+        log.applySurely(new Command.FinalizeUpgrade(FormatVersion.NEWEST.number()));
         createPools(options, world, log, nodes.stream().map(SimNode::id).toList());
 
         List<SimNode> owners = List.copyOf(nodes);

@@ -1,5 +1,6 @@
 package io.ashlar.volume;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
@@ -62,7 +63,7 @@ final class FakeLog {
                         ClusterSettings.VERSION_1,
                         JobBoard.EMPTY,
                         Administration.EMPTY,
-                        Versions.INITIAL,
+                        Versions.INITIAL.withActive(FormatVersion.NEWEST.number()),
                         Recovery.NONE,
                         ImportBook.EMPTY,
                         Access.EMPTY));

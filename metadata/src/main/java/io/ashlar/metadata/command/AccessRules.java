@@ -6,6 +6,7 @@ import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Names;
+import java.util.List;
 
 /** Commands about API tokens and the keys of nodes. */
 final class AccessRules {
@@ -13,9 +14,23 @@ final class AccessRules {
 
     private AccessRules() {}
 
-    static Result createToken(Step step, Command.CreateToken command) {
+    static Result issueToken(Step step, Command.IssueToken command) {
+        String name = command.token().creator();
+        if (name.length() > Limits.NAME_MAX) {
+            return step.rejected(
+                    Reason.INVALID, "the creator's name is too long; use another token");
+        }
+        ApiToken creator = step.state().access().tokens().get(name);
+        if (!command.creatorHash().equals(creator == null ? "" : creator.hash())) {
+            return step.rejected(
+                    Reason.STALE,
+                    "token " + Names.quoted(name) + " has been revoked; log in with another");
+        }
+        return createToken(step, command.token());
+    }
+
+    static Result createToken(Step step, ApiToken token) {
         Access access = step.state().access();
-        ApiToken token = command.token();
         String name = Names.quoted(token.name());
         if (!Names.isName(token.name())) {
             return step.rejected(
@@ -37,15 +52,26 @@ final class AccessRules {
     }
 
     static Result revokeToken(Step step, Command.RevokeToken command) {
+        return revoke(step, List.of(command.name()));
+    }
+
+    static Result revokeTokenTree(Step step, Command.RevokeTokenTree command) {
+        return revoke(step, step.state().access().tokenTree(command.name(), command.spared()));
+    }
+
+    private static Result revoke(Step step, List<String> names) {
         Access access = step.state().access();
-        if (!access.tokens().containsKey(command.name())) {
+        if (!access.tokens().containsKey(names.getFirst())) {
             return step.rejected(
                     Reason.NOT_FOUND,
                     "there is no token "
-                            + Names.quoted(command.name())
+                            + Names.quoted(names.getFirst())
                             + "; list them with 'ashlar token list'");
         }
-        return step.applied(step.state().withAccess(access.withoutToken(command.name())));
+        for (String name : names) {
+            access = access.withoutToken(name);
+        }
+        return step.applied(step.state().withAccess(access));
     }
 
     static Result setNodeKey(Step step, Command.SetNodeKey command) {

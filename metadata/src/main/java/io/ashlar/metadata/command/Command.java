@@ -52,6 +52,14 @@ public sealed interface Command {
         return FormatVersion.BASELINE;
     }
 
+    /** A command that is new in format version 2. Its encoding is in {@code control.proto}. */
+    sealed interface Version2 extends Command {
+        @Override
+        default int formatVersion() {
+            return 2;
+        }
+    }
+
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}
 
@@ -644,11 +652,29 @@ public sealed interface Command {
     /** Takes a volume away from the hosts of a group. */
     record UnmapVolumeFromGroup(String group, VolumeId volume) implements Command {}
 
-    /** Adds an API token. */
-    record CreateToken(ApiToken token) implements Command {}
+    /** Adds an API token without recording its creator. */
+    record CreateToken(ApiToken token) implements Command {
+        public CreateToken {
+            Check.argument(token.creator().isEmpty(), "only IssueToken records a creator");
+        }
+    }
 
-    /** Deletes an API token. */
+    /**
+     * Adds an API token with its creator. Rejected if the creator has been revoked.
+     *
+     * @param creatorHash of the creator's secret; empty if the creator is a node or its local token
+     */
+    record IssueToken(ApiToken token, String creatorHash) implements Version2 {}
+
+    /** Deletes an API token, and keeps the tokens that it created. */
     record RevokeToken(String name) implements Command {}
+
+    /**
+     * Deletes an API token and all that it created, directly or not.
+     *
+     * @param spared a descendant that is kept, with its own descendants; empty for none
+     */
+    record RevokeTokenTree(String name, String spared) implements Version2 {}
 
     /**
      * Records the key that a node authenticates with, and revokes its former one.

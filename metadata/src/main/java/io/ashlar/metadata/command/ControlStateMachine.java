@@ -113,8 +113,10 @@ public final class ControlStateMachine {
             case Command.LeaveHostGroup c -> HostGroupRules.leave(step, c);
             case Command.MapVolumeToGroup c -> HostGroupRules.map(step, c);
             case Command.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
-            case Command.CreateToken c -> AccessRules.createToken(step, c);
+            case Command.CreateToken c -> AccessRules.createToken(step, c.token());
+            case Command.IssueToken c -> AccessRules.issueToken(step, c);
             case Command.RevokeToken c -> AccessRules.revokeToken(step, c);
+            case Command.RevokeTokenTree c -> AccessRules.revokeTokenTree(step, c);
             case Command.SetNodeKey c -> AccessRules.setNodeKey(step, c);
             case Command.ReleaseVolumes c -> RecoveryRules.release(step, c);
             case Command.FinishRecovery _ -> RecoveryRules.finish(step);

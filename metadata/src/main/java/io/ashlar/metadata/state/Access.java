@@ -41,10 +41,34 @@ public record Access(
         return new Access(all, nodeKeys, revokedKeys);
     }
 
+    /** The tokens that it created pass to its own creator, so that they stay in that one's tree. */
     public Access withoutToken(String name) {
         TreeMap<String, ApiToken> all = new TreeMap<>(tokens);
-        all.remove(name);
+        ApiToken removed = all.remove(name);
+        if (removed != null) {
+            all.replaceAll((_, token) ->
+                    token.creator().equals(name) ? token.withCreator(removed.creator()) : token);
+        }
         return new Access(all, nodeKeys, revokedKeys);
+    }
+
+    /**
+     * The names of a token and of all that it created, directly or not; creators come first.
+     *
+     * @param spared a descendant that is left out, together with its own descendants
+     */
+    public List<String> tokenTree(String name, String spared) {
+        List<String> tree = new ArrayList<>(List.of(name));
+        for (int i = 0; i < tree.size(); i++) {
+            for (ApiToken token : tokens.values()) {
+                if (token.creator().equals(tree.get(i))
+                        && !token.name().equals(spared)
+                        && !token.name().equals(name)) {
+                    tree.add(token.name());
+                }
+            }
+        }
+        return tree;
     }
 
     /** Revokes the key that the node had before. */

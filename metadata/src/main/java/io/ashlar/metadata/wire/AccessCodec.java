@@ -39,11 +39,15 @@ final class AccessCodec {
     static ApiToken readToken(ByteBuf in) {
         return new ApiToken(
                 Fields.readText(in),
-                Role.named(Fields.readText(in))
-                        .orElseThrow(() -> new WireFormatException("unknown role of a token")),
+                role(Fields.readText(in)),
                 Fields.readText(in),
                 Wire.readLong(in),
                 Wire.readLong(in));
+    }
+
+    static Role role(String label) {
+        return Role.named(label)
+                .orElseThrow(() -> new WireFormatException("unknown role of a token"));
     }
 
     static void write(ByteBuf out, Access access) {

@@ -153,6 +153,9 @@ final class CommandCodec {
     private static final int RELEASE_VOLUMES = 120;
     private static final int FINISH_RECOVERY = 121;
 
+    /** Carries every later command; see {@link ProtoCommandCodec}. */
+    private static final int PROTOBUF = 122;
+
     /** These two never change: a build must read them to learn that it is too old. */
     private static final int ANNOUNCE = 115;
 
@@ -175,6 +178,7 @@ final class CommandCodec {
 
     static void write(ByteBuf out, Command command) {
         switch (command) {
+            case Command.Version2 c -> ProtoCommandCodec.write(out.writeByte(PROTOBUF), c);
             case Command.InitializeCluster(var id) ->
                     Wire.writeUuid(out.writeByte(INITIALIZE_CLUSTER), id);
             case Command.RegisterNode(var node) ->
@@ -564,6 +568,7 @@ final class CommandCodec {
     static Command read(ByteBuf in) {
         int kind = Wire.readByte(in);
         return switch (kind) {
+            case PROTOBUF -> ProtoCommandCodec.read(in);
             case INITIALIZE_CLUSTER -> new Command.InitializeCluster(Wire.readUuid(in));
             case REGISTER_NODE -> new Command.RegisterNode(Fields.readNodeRecord(in));
             case ANNOUNCE -> readAnnounce(in);

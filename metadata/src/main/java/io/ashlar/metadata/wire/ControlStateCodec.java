@@ -73,6 +73,9 @@ final class ControlStateCodec {
     /** The first version with the last recovery. */
     private static final int VERSION_WITH_RECOVERY = 25;
 
+    /** The first version that ends with the section of {@link ProtoStateCodec}. */
+    private static final int VERSION_WITH_PROTOBUF = 26;
+
     private static final int RESERVATIONS_BYTES_MIN = 35;
 
     private static final int CREATED = 0;
@@ -127,6 +130,9 @@ final class ControlStateCodec {
         VersionsCodec.write(out, state.versions());
         RecoveryCodec.write(out, state.recovery());
         AccessCodec.write(out, state.access());
+        if (state.versions().formats().state() >= VERSION_WITH_PROTOBUF) {
+            ProtoStateCodec.write(out, state);
+        }
     }
 
     private static void writeReservations(ByteBuf out, ControlState state) {
@@ -145,6 +151,11 @@ final class ControlStateCodec {
      * @param version of the snapshot around it
      */
     static ControlState read(ByteBuf in, int version) {
+        ControlState state = readFixedLayout(in, version);
+        return version >= VERSION_WITH_PROTOBUF ? ProtoStateCodec.read(in, state) : state;
+    }
+
+    private static ControlState readFixedLayout(ByteBuf in, int version) {
         long index = Wire.readLong(in);
         UUID clusterId = Wire.readUuid(in);
         long nextVolumeId = Wire.readLong(in);

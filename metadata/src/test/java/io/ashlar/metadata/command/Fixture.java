@@ -3,6 +3,7 @@ package io.ashlar.metadata.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.state.NodeRecord.Addresses;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.state.Versions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -29,8 +31,21 @@ public final class Fixture {
     /** Of an operator. */
     public static final JobStamp STAMP = new JobStamp(new NodeId(1), 1_000, true);
 
-    private ControlState state = ControlState.initial();
+    private ControlState state;
     private long index;
+
+    /** At the newest format version, like a new cluster. */
+    public Fixture() {
+        this(FormatVersion.NEWEST.number());
+    }
+
+    private Fixture(int format) {
+        state = ControlState.initial().withVersions(Versions.INITIAL.withActive(format));
+    }
+
+    public static Fixture atVersion(int format) {
+        return new Fixture(format);
+    }
 
     public static NodeRecord node(int id, long incarnation, String domain, int devices) {
         return new NodeRecord(
@@ -91,7 +106,12 @@ public final class Fixture {
 
     /** Three nodes with incarnation 10 times their id, and a pool "p" of four groups of three. */
     public static Fixture withPool() {
-        Fixture fixture = new Fixture();
+        return withPool(FormatVersion.NEWEST.number());
+    }
+
+    /** The same at an older format version. */
+    public static Fixture withPool(int format) {
+        Fixture fixture = new Fixture(format);
         fixture.applied(new Command.InitializeCluster(CLUSTER));
         for (int id = 1; id <= 3; id++) {
             fixture.applied(new Command.RegisterNode(node(id, 10 * id, "host" + id, 2)));

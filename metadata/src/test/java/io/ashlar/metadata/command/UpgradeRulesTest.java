@@ -23,7 +23,7 @@ class UpgradeRulesTest {
     private static final Build NEW = new Build("new", 1, 2);
     private static final Command FINALIZE = new Command.FinalizeUpgrade(2);
 
-    private final Fixture cluster = new Fixture();
+    private final Fixture cluster = Fixture.atVersion(1);
     private long incarnation;
 
     private Command start(int node, Build build) {
@@ -88,7 +88,7 @@ class UpgradeRulesTest {
     /** Protects a cluster from a build that no longer writes its formats. */
     @Test
     void aBuildThatSkipsTheActiveVersionCannotRegister() {
-        assertThat(Fixture.withPool().rejected(Reason.VERSION, start(1, new Build("next", 2, 3))))
+        assertThat(Fixture.withPool(1).rejected(Reason.VERSION, start(1, new Build("next", 2, 3))))
                 .contains("finalize that upgrade first");
     }
 

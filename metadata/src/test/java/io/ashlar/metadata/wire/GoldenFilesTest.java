@@ -3,6 +3,7 @@ package io.ashlar.metadata.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
@@ -127,12 +128,17 @@ class GoldenFilesTest {
         return new Command.ChangeReservations(new VolumeId(7), 3, change);
     }
 
-    @Test
-    void theNewestSnapshotIsWrittenAsItWas() throws IOException {
-        Snapshot snapshot = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST);
+    static IntStream writtenVersions() {
+        return FormatVersion.KNOWN.stream().mapToInt(FormatVersion::state);
+    }
+
+    @ParameterizedTest
+    @MethodSource("writtenVersions")
+    void theSnapshotOfEachFormatVersionIsWrittenAsItWas(int version) throws IOException {
+        Snapshot snapshot = SnapshotHistory.ofVersion(version);
         ByteBuf out = Unpooled.buffer();
         SnapshotCodec.write(out, snapshot);
-        golden("snapshot-v" + SnapshotHistory.NEWEST, out, SnapshotCodec::read, snapshot);
+        golden("snapshot-v" + version, out, SnapshotCodec::read, snapshot);
     }
 
     static IntStream versions() {

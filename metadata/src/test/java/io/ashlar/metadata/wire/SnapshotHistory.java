@@ -89,7 +89,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withNvmeKeys,
                     SnapshotHistory::withMutes,
                     SnapshotHistory::withBuilds,
-                    SnapshotHistory::withRecovery);
+                    SnapshotHistory::withRecovery,
+                    SnapshotHistory::withProtobufSection);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -152,7 +153,7 @@ final class SnapshotHistory {
 
     /** Every volume with a table after many changes; whatever they are, some of all fields. */
     private static Snapshot withReservations(Snapshot snapshot) {
-        Fixture cluster = Fixture.withPool();
+        Fixture cluster = Fixture.withPool(1);
         for (String name : List.of("one", "two")) {
             cluster.applied(cluster.volume(name, -1));
         }
@@ -450,6 +451,16 @@ final class SnapshotHistory {
     private static Snapshot withBuilds(Snapshot snapshot) {
         Command registration = new Command.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(snapshot, new Command.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    /** Format version 2, and a value in each field of the message {@code State}. */
+    private static Snapshot withProtobufSection(Snapshot snapshot) {
+        ControlState state = snapshot.state();
+        state = state.withVersions(state.versions().withActive(2));
+        var token = new ApiToken("child", Role.VIEWER, "d".repeat(64), 1500, 0, "ci");
+        return after(
+                new Snapshot(state, snapshot.sessions()),
+                new Command.IssueToken(token, "c".repeat(64)));
     }
 
     private static Snapshot withRecovery(Snapshot snapshot) {

@@ -134,6 +134,7 @@ class HealthCodesTest extends ApiFixture {
             case DRAIN_BLOCKED -> blockDrain();
             case NVME_IDS_EXHAUSTED -> exhaustControllerIds();
             case UPGRADE_INCOMPLETE -> {
+                metadata.activate(1);
                 run(new Build("1.0", 1, 1), 1, 2, 3);
                 run(new Build("2.0", 1, 2), 2);
                 yield new Problem("cluster", () -> run(new Build("1.0", 1, 1), 2));

@@ -9,12 +9,18 @@ import io.ashlar.api.UpgradeSchemas.Phase;
 import io.ashlar.common.Build;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Versions in the API, and JSON between nodes of different builds. */
 class UpgradeApiTest extends ApiFixture {
     private static final Build OLD = new Build("1.0", 1, 1);
     private static final Build NEW = new Build("2.0", 1, 2);
+
+    @BeforeEach
+    void beginAtTheFirstFormatVersion() {
+        metadata.activate(1);
+    }
 
     private String conditions() {
         ApiResponse health = send("GET", "/v1/health", "");

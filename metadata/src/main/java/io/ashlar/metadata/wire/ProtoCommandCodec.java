@@ -1,0 +1,58 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.wire.proto.Proto;
+import io.netty.buffer.ByteBuf;
+
+/** Converts the commands of {@code control.proto} to and from their records. */
+final class ProtoCommandCodec {
+    private ProtoCommandCodec() {}
+
+    static void write(ByteBuf out, Command.Version2 command) {
+        ProtoFields.write(out, toMessage(command));
+    }
+
+    static Proto.Command toMessage(Command.Version2 command) {
+        Proto.Command.Builder message = Proto.Command.newBuilder();
+        switch (command) {
+            case Command.IssueToken(var token, var creatorHash) ->
+                    message.getIssueTokenBuilder()
+                            .setName(token.name())
+                            .setRole(token.role().label())
+                            .setHash(token.hash())
+                            .setCreatedMillis(token.createdMillis())
+                            .setExpiresMillis(token.expiresMillis())
+                            .setCreator(token.creator())
+                            .setCreatorHash(creatorHash);
+            case Command.RevokeTokenTree(var name, var spared) ->
+                    message.getRevokeTokenTreeBuilder().setName(name).setSpared(spared);
+        }
+        return message.build();
+    }
+
+    static Command read(ByteBuf in) {
+        Proto.Command message = ProtoFields.read(in, Proto.Command.parser());
+        return switch (message.getKindCase()) {
+            case ISSUE_TOKEN -> issueToken(message.getIssueToken());
+            case REVOKE_TOKEN_TREE ->
+                    new Command.RevokeTokenTree(
+                            message.getRevokeTokenTree().getName(),
+                            message.getRevokeTokenTree().getSpared());
+            case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
+        };
+    }
+
+    private static Command issueToken(Proto.IssueToken message) {
+        return new Command.IssueToken(
+                new ApiToken(
+                        message.getName(),
+                        AccessCodec.role(message.getRole()),
+                        message.getHash(),
+                        message.getCreatedMillis(),
+                        message.getExpiresMillis(),
+                        message.getCreator()),
+                message.getCreatorHash());
+    }
+}

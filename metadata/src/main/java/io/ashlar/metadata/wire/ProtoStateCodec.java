@@ -1,0 +1,53 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.state.Access;
+import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.proto.Proto;
+import io.netty.buffer.ByteBuf;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The section of a snapshot with what {@link ControlStateCodec}'s fixed layout cannot hold. That
+ * codec gives these fields their defaults, and {@link #read} fills them in.
+ */
+final class ProtoStateCodec {
+    private ProtoStateCodec() {}
+
+    static void write(ByteBuf out, ControlState state) {
+        ProtoFields.write(out, toMessage(state));
+    }
+
+    static Proto.State toMessage(ControlState state) {
+        Proto.State.Builder message = Proto.State.newBuilder();
+        for (ApiToken token : state.access().tokens().values()) {
+            if (!token.creator().isEmpty()) {
+                message.addTokenCreatorsBuilder()
+                        .setToken(token.name())
+                        .setCreator(token.creator());
+            }
+        }
+        return message.build();
+    }
+
+    /** Returns {@code state} with the contents of the section. */
+    static ControlState read(ByteBuf in, ControlState state) {
+        Proto.State message = ProtoFields.read(in, Proto.State.parser());
+        state = state.withAccess(withCreators(state.access(), message.getTokenCreatorsList()));
+        return state;
+    }
+
+    private static Access withCreators(Access access, List<Proto.TokenCreator> creators) {
+        TreeMap<String, ApiToken> tokens = new TreeMap<>(access.tokens());
+        for (Proto.TokenCreator entry : creators) {
+            ApiToken token = tokens.get(entry.getToken());
+            if (token == null || !token.creator().isEmpty()) {
+                throw new WireFormatException("a creator of a missing token, or two of one token");
+            }
+            tokens.put(token.name(), token.withCreator(entry.getCreator()));
+        }
+        return new Access(tokens, access.nodeKeys(), access.revokedKeys());
+    }
+}

@@ -1,0 +1,117 @@
+package io.ashlar.metadata.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.UnknownFieldSet;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.Role;
+import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.wire.proto.Proto;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Protects the formats of {@code control.proto}; {@code -Dgolden.update=true} writes the file. */
+class ProtoCodecTest {
+    private static final Path GOLDEN = Path.of("src/test/resources/golden/commands-proto.txt");
+
+    /** At least one of each kind, with no field at its default. */
+    private static final List<Command.Version2> SAMPLES =
+            List.of(
+                    new Command.IssueToken(
+                            new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
+                            "a".repeat(64)),
+                    new Command.RevokeTokenTree("alice", "bob"));
+
+    private static ByteBuf encoded(Command command) {
+        ByteBuf out = Unpooled.buffer();
+        CommandCodec.write(out, command);
+        return out;
+    }
+
+    @Test
+    void commandsAreWrittenAsTheyWereAndReadBack() throws IOException {
+        List<String> lines = SAMPLES.stream().map(c -> ByteBufUtil.hexDump(encoded(c))).toList();
+        if (Boolean.getBoolean("golden.update")) {
+            Files.write(GOLDEN, lines);
+        }
+        assertThat(lines).isEqualTo(Files.readAllLines(GOLDEN));
+        for (Command command : SAMPLES) {
+            assertThat(CommandCodec.read(encoded(command))).isEqualTo(command);
+        }
+    }
+
+    @Test
+    void everyKindOfCommandHasASample() {
+        assertThat(SAMPLES)
+                .flatMap(sample -> ProtoCommandCodec.toMessage(sample).getAllFields().keySet())
+                .containsAll(Proto.Command.getDescriptor().getFields());
+    }
+
+    @Test
+    void everyFieldOfTheStateIsInTheGoldenSnapshot() {
+        var state = SnapshotHistory.ofVersion(SnapshotHistory.NEWEST).state();
+        assertThat(ProtoStateCodec.toMessage(state).getAllFields().keySet())
+                .containsAll(Proto.State.getDescriptor().getFields());
+    }
+
+    @Test
+    void aBackupHasTheProtobufSection() {
+        var backup = new StateBackup(SnapshotHistory.ofVersion(26).state(), 1000, 7);
+        ByteBuf out = Unpooled.buffer();
+        BackupCodec.write(out, backup);
+        assertThat(BackupCodec.readBackup(out)).isEqualTo(backup);
+    }
+
+    @Test
+    void aClusterThatIsNotFinalizedRefusesTheCommands() {
+        for (Command command : SAMPLES) {
+            assertThat(Fixture.atVersion(1).rejected(Reason.VERSION, command))
+                    .contains("ashlar upgrade finalize");
+        }
+    }
+
+    @Test
+    void anUnknownFieldIsRefusedAtAnyDepth() {
+        var field = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+        var unknown = UnknownFieldSet.newBuilder().addField(999, field).build();
+        var nested = Proto.TokenCreator.newBuilder().setUnknownFields(unknown);
+        for (var message :
+                List.of(
+                        Proto.State.newBuilder().setUnknownFields(unknown),
+                        Proto.State.newBuilder().addTokenCreators(nested))) {
+            ByteBuf out = Unpooled.buffer();
+            ProtoFields.write(out, message.build());
+            assertThatThrownBy(() -> ProtoFields.read(out, Proto.State.parser()))
+                    .isInstanceOf(WireFormatException.class)
+                    .hasMessageContainingAll("field 999", "upgrade this node");
+        }
+    }
+
+    @Test
+    void aDamagedCommandGivesAValueOrARefusalAndNoRuleThrows() {
+        for (Command command : SAMPLES) {
+            ByteBuf good = encoded(command);
+            for (int bit = 8; bit < 8 * good.readableBytes(); bit++) {
+                ByteBuf bad = good.copy().setByte(bit / 8, good.getByte(bit / 8) ^ (1 << bit % 8));
+                Command decoded;
+                try {
+                    decoded = CommandCodec.read(bad);
+                } catch (WireFormatException | IllegalArgumentException refused) {
+                    continue; // Frame reports both as a WireFormatException.
+                }
+                assertThat(Fixture.withPool().apply(decoded)).isNotNull();
+            }
+        }
+    }
+}
