@@ -26,12 +26,14 @@ import org.jspecify.annotations.Nullable;
  * @param regions of them
  * @param foughtOver a small volume for rivals, if there are any
  * @param kept one for keepers
+ * @param remapped one that is moved from host to host
  */
 record Founding(
         List<VolumeId> volumes,
         List<Region> regions,
         @Nullable VolumeId foughtOver,
-        @Nullable VolumeId kept) {
+        @Nullable VolumeId kept,
+        @Nullable VolumeId remapped) {
     static final int CHUNK_BYTES = 64 * 1024;
 
     /** What volumes begin with that grow. */
@@ -87,7 +89,8 @@ record Founding(
                 List.copyOf(volumes),
                 List.copyOf(regions),
                 options.load().rivals() ? createSmall(log, "fought-over", first) : null,
-                options.load().keepers() ? createSmall(log, "kept", first) : null);
+                options.load().keepers() ? createSmall(log, "kept", first) : null,
+                options.load().remaps() ? createUnmapped(log, first) : null);
     }
 
     private static void createPools(
@@ -125,6 +128,12 @@ record Founding(
                         0,
                         owner.record().process(),
                         log.newest().volumes().size()));
+    }
+
+    private static VolumeId createUnmapped(SimControlLog log, SimNode owner) {
+        VolumeId volume = createSmall(log, "remapped", owner);
+        log.applySurely(new Command.UnmapFromEveryHost(volume));
+        return volume;
     }
 
     private static VolumeId created(SimControlLog log, Command create) {

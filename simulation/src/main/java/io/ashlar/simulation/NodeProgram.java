@@ -13,6 +13,7 @@ import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeSnapshots;
 import java.util.List;
@@ -42,6 +43,11 @@ public interface NodeProgram {
 
         /** By which an operator changes the layers of volumes, if the program serves any. */
         default Optional<VolumeSnapshots> snapshots() {
+            return Optional.empty();
+        }
+
+        /** Present if the program serves volumes. */
+        default Optional<HostFencing> fencing() {
             return Optional.empty();
         }
 

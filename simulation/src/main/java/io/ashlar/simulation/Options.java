@@ -81,6 +81,7 @@ public record Options(
      * @param grafts whether an operator works on clones, clones of these, and what he rolls back
      * @param changesPools whether there is a second pool, and volumes move from one to the other
      * @param keepers whether two hosts protect one more volume from being written, in turn
+     * @param remaps whether an operator moves one more volume from host to host
      */
     public record Load(
             int volumes,
@@ -100,7 +101,8 @@ public record Options(
             boolean snapshots,
             boolean grafts,
             boolean changesPools,
-            boolean keepers) {
+            boolean keepers,
+            boolean remaps) {
         /** The same from busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
             return changed(next -> {
@@ -119,6 +121,11 @@ public record Options(
         /** The same, and two hosts that protect one more volume from being written, in turn. */
         public Load kept() {
             return changed(next -> next.keepers = true);
+        }
+
+        /** The same, and one more volume that is moved from host to host. */
+        public Load remapped() {
+            return changed(next -> next.remaps = true);
         }
 
         /** The same from so many hosts that compare. */
@@ -199,6 +206,7 @@ public record Options(
             boolean grafts;
             boolean changesPools;
             boolean keepers;
+            boolean remaps;
 
             Draft(Load from) {
                 volumes = from.volumes;
@@ -219,6 +227,7 @@ public record Options(
                 grafts = from.grafts;
                 changesPools = from.changesPools;
                 keepers = from.keepers;
+                remaps = from.remaps;
             }
 
             Load done() {
@@ -240,7 +249,8 @@ public record Options(
                         snapshots,
                         grafts,
                         changesPools,
-                        keepers);
+                        keepers,
+                        remaps);
             }
         }
     }
@@ -314,6 +324,7 @@ public record Options(
                 false,
                 keepsMarks ? 0.3 : 0,
                 0,
+                false,
                 false,
                 false,
                 false,

@@ -393,7 +393,9 @@ public enum Scenario {
     /** Two hosts that preempt each other, while owners move and die and commands are late. */
     FOUGHT_OVER(drawn -> rightsThatChange(drawn, drawn.load().foughtOver())),
     /** Two hosts that protect a volume from being written, in turn, under the same. */
-    KEPT(drawn -> rightsThatChange(drawn, drawn.load().kept()));
+    KEPT(drawn -> rightsThatChange(drawn, drawn.load().kept())),
+    /** A volume is moved from host to host, while views lag and writes are slow. */
+    REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped()));
 
     /** In so many runs under anything hosts fight over a volume once. */
     private static final int RUNS_PER_RIVALRY = 4;
@@ -554,6 +556,7 @@ public enum Scenario {
                                 false,
                                 0,
                                 0,
+                                false,
                                 false,
                                 false,
                                 false,

@@ -25,6 +25,8 @@ import io.ashlar.simulation.workload.Keeper;
 import io.ashlar.simulation.workload.Ledger;
 import io.ashlar.simulation.workload.PoolChanger;
 import io.ashlar.simulation.workload.Region;
+import io.ashlar.simulation.workload.RemappedHost;
+import io.ashlar.simulation.workload.Remapper;
 import io.ashlar.simulation.workload.Rival;
 import io.ashlar.simulation.workload.Rivalry;
 import io.ashlar.simulation.workload.SimulatedHost;
@@ -55,6 +57,7 @@ public final class SimulatedCluster
     private static final int FIRST_HOST_ID = 1_001;
     private static final int FIRST_RIVAL_ID = 2_001;
     private static final int FIRST_KEEPER_ID = 3_001;
+    private static final int FIRST_REMAPPED_ID = 4_001;
     private static final long LEASE_CHECK_NANOS = 7 * SimWorld.MILLI;
     private static final long PLAN_NANOS = 700 * SimWorld.MILLI;
 
@@ -74,6 +77,8 @@ public final class SimulatedCluster
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final List<Rival> rivals = new ArrayList<>();
     private final List<Keeper> keepers = new ArrayList<>();
+    private final List<RemappedHost> remappedHosts = new ArrayList<>();
+    private @Nullable Remapper remapper;
     private @Nullable SnapshotWorkload photographer;
     private @Nullable CloneWorkload grafter;
     private @Nullable PoolChanger poolChanger;
@@ -128,6 +133,7 @@ public final class SimulatedCluster
             hosts.forEach(SimulatedHost::start);
             startRivals();
             startKeepers();
+            startRemapper();
             startPhotographer();
         } else {
             world.after(PLAN_NANOS, this::plan);
@@ -191,6 +197,38 @@ public final class SimulatedCluster
         keepers.forEach(Keeper::start);
     }
 
+    private void startRemapper() {
+        VolumeId volume = founding.remapped();
+        if (volume == null) {
+            return;
+        }
+        List<NodeId> ids =
+                List.of(new NodeId(FIRST_REMAPPED_ID), new NodeId(FIRST_REMAPPED_ID + 1));
+        Remapper operator = new Remapper(world, log, volume, ids, this::fencingEndpoint);
+        operator.start();
+        for (NodeId id : ids) {
+            remappedHosts.add(new RemappedHost(network, world, id, this, volume, operator));
+        }
+        remappedHosts.forEach(RemappedHost::start);
+        remapper = operator;
+    }
+
+    private Optional<Remapper.Endpoint> fencingEndpoint() {
+        SimNode.Life life = randomLife();
+        return life == null
+                ? Optional.empty()
+                : life.program()
+                        .fencing()
+                        .map(fencing ->
+                                new Remapper.Endpoint(fencing, life.process().shard("remapper")));
+    }
+
+    /** The process of a random node that is up; null if none is. */
+    private SimNode.@Nullable Life randomLife() {
+        List<NodeId> up = nodes().stream().filter(this::isUp).toList();
+        return up.isEmpty() ? null : simNode(world.random().pick(up)).life();
+    }
+
     @Override
     public SimulatedHost.@Nullable Target at(NodeId node) {
         SimNode.Life life = simNode(node).life();
@@ -208,8 +246,7 @@ public final class SimulatedCluster
 
     @Override
     public SnapshotWorkload.@Nullable Camera camera() {
-        List<NodeId> up = nodes().stream().filter(this::isUp).toList();
-        SimNode.Life life = up.isEmpty() ? null : simNode(world.random().pick(up)).life();
+        SimNode.Life life = randomLife();
         return life == null
                 ? null
                 : life.program()
@@ -224,8 +261,7 @@ public final class SimulatedCluster
 
     @Override
     public CloneWorkload.@Nullable Tools tools() {
-        List<NodeId> up = nodes().stream().filter(this::isUp).toList();
-        SimNode.Life life = up.isEmpty() ? null : simNode(world.random().pick(up)).life();
+        SimNode.Life life = randomLife();
         return life == null
                 ? null
                 : new CloneWorkload.Tools(
@@ -416,6 +452,10 @@ public final class SimulatedCluster
 
     Optional<CloneWorkload> grafter() {
         return Optional.ofNullable(grafter);
+    }
+
+    Optional<Remapper> remapper() {
+        return Optional.ofNullable(remapper);
     }
 
     List<Region> regions() {
@@ -790,6 +830,7 @@ public final class SimulatedCluster
         hosts.forEach(host -> host.setWorking(working));
         rivals.forEach(rival -> rival.setWorking(working));
         keepers.forEach(keeper -> keeper.setWorking(working));
+        remappedHosts.forEach(host -> host.setWorking(working));
         photographer().ifPresent(operator -> operator.setWorking(working));
         grafter().ifPresent(operator -> operator.setWorking(working));
     }

@@ -19,6 +19,7 @@ import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeNode;
 import io.ashlar.volume.VolumeService;
@@ -109,6 +110,11 @@ public final class VolumeProgram implements NodeProgram {
             @Override
             public Optional<VolumeSnapshots> snapshots() {
                 return Optional.of(volumes.snapshots());
+            }
+
+            @Override
+            public Optional<HostFencing> fencing() {
+                return Optional.of(volumes.fencing());
             }
 
             @Override

@@ -261,6 +261,14 @@ public final class VolumeNode {
         return snapshots;
     }
 
+    public HostFencing fencing() {
+        return (volume, timeout, executor, done) -> {
+            VolumeLoop loop = loopOf(volume);
+            Consumer<Boolean> reply = isFenced -> executor.execute(() -> done.accept(isFenced));
+            loop.shard().execute(() -> loop.ingress().fenceUnmapped(volume, timeout, reply));
+        };
+    }
+
     /** Begins to watch the view, to send tickets and to serve. Call it once, from any thread. */
     public void start() {
         for (VolumeLoop loop : loops) {

@@ -37,6 +37,7 @@ public final class Mutants {
         all.addAll(FENCES);
         all.addAll(MOVES);
         all.addAll(RESERVATIONS);
+        all.addAll(MAPPINGS);
         all.addAll(GROWTH);
         all.addAll(SNAPSHOTS);
         all.addAll(POOLS);
@@ -476,6 +477,24 @@ public final class Mutants {
                             "an owner admits while nobody knows what became of its move",
                             Scenario.LATE_MOVES,
                             200));
+
+    private static final List<Mutant> MAPPINGS =
+            List.of(
+                    Mutant.of(
+                            FenceRules.Rule.MAPPING_CHECK,
+                            "only the ingress checks mappings, against its own view",
+                            Scenario.REMAPPED,
+                            50),
+                    Mutant.of(
+                            FenceRules.Rule.UNMAP_READ_INDEX,
+                            "an owner confirms an unmap that its view does not include",
+                            Scenario.REMAPPED,
+                            50),
+                    Mutant.of(
+                            FenceRules.Rule.UNMAP_DRAIN,
+                            "an unmap is confirmed while the host's writes are in flight",
+                            Scenario.REMAPPED,
+                            100));
 
     private static final List<Mutant> RESERVATIONS =
             List.of(

@@ -533,7 +533,14 @@ final class Commands {
     private void onTaken(PendingCommand command, IoResult result) {
         if (!command.isEnding && !command.isConcluded) {
             command.isConcluded = true;
-            answer(command, result);
+            // The freeze bypasses admission, so it may have captured data written after an unmap.
+            // This view includes the freeze, and therefore any unmap before it.
+            ControlState view = context.metadata().state();
+            VolumeRecord volume = view.volumes().get(command.volume());
+            boolean isMapped =
+                    volume != null
+                            && Visibility.isVisible(view, command.association().id.host(), volume);
+            answer(command, isMapped ? result : new IoResult.Failed(IoError.NO_SUCH_VOLUME));
         }
     }
 

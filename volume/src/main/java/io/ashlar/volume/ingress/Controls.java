@@ -1,14 +1,17 @@
 package io.ashlar.volume.ingress;
 
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
+import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,13 +62,33 @@ final class Controls {
             long subject,
             Runnable done) {
         long id = context.numbers().next();
-        Call call =
-                new Call(
-                        new ToOwner.Control(id, volume, scope, host, association, subject),
-                        done,
-                        context.clock().nanos());
-        calls.put(id, call);
-        if (context.metadata().state().volumes().containsKey(volume)) {
+        ask(new ToOwner.Control(id, volume, scope, host, association, subject), done);
+    }
+
+    /** See {@link io.ashlar.volume.HostFencing#fenceUnmapped}. */
+    void fenceUnmapped(VolumeId volume, Duration timeout, Consumer<Boolean> done) {
+        long id = context.numbers().next();
+        Shard.Cancellable timer =
+                context.shard()
+                        .schedule(
+                                timeout.toNanos(),
+                                () -> {
+                                    if (calls.remove(id) != null) {
+                                        done.accept(false);
+                                    }
+                                });
+        ask(
+                ToOwner.Control.unmapFence(id, volume),
+                () -> {
+                    timer.cancel();
+                    done.accept(true);
+                });
+    }
+
+    private void ask(ToOwner.Control message, Runnable done) {
+        Call call = new Call(message, done, context.clock().nanos());
+        calls.put(message.id(), call);
+        if (context.metadata().state().volumes().containsKey(message.volume())) {
             send(call);
         } else {
             context.shard().execute(this::resend);
@@ -114,6 +137,7 @@ final class Controls {
         for (Call call : calls.values()) {
             ToOwner.Control message = call.message;
             if (message.scope().isPromise()
+                    && !message.isUnmapFence()
                     && !call.isExplained
                     && now - call.nanos >= LATE_NANOS) {
                 call.isExplained = true;

@@ -25,6 +25,7 @@ import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.Post;
 import io.ashlar.volume.wire.ToIngress;
 import io.ashlar.volume.wire.ToOwner;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -327,6 +328,11 @@ public final class Ingress {
     /** See {@link io.ashlar.volume.VolumeMoves#move}. */
     public void move(VolumeId volume, NodeId target, Consumer<MoveResult> done) {
         moves.move(volume, target, done);
+    }
+
+    /** See {@link io.ashlar.volume.HostFencing#fenceUnmapped}. */
+    public void fenceUnmapped(VolumeId volume, Duration timeout, Consumer<Boolean> done) {
+        controls.fenceUnmapped(volume, timeout, done);
     }
 
     void count(VolumeId volume, Consumer<VolumeTotals> done) {

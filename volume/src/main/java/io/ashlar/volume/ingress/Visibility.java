@@ -40,7 +40,7 @@ public final class Visibility {
     }
 
     /** An import sees the volume that it makes, and nothing else. */
-    static boolean isVisible(ControlState view, String host, VolumeRecord volume) {
+    public static boolean isVisible(ControlState view, String host, VolumeRecord volume) {
         if (ImportRecord.isImport(host)) {
             ImportRecord running = view.imports().running().get(volume.id());
             return running != null && running.host().equals(host);

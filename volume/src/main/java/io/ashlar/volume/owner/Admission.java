@@ -23,6 +23,9 @@ final class Admission {
 
         VolumeRecord record();
 
+        /** If the verdict is pending, all hosts are advanced again once it is known. */
+        MappingCheck.Verdict mapping(OwnedPart part);
+
         /** Whether limits let a part in now; if not, its connection is called later. */
         boolean pass(HostFence host, HostFence.Lane lane, OwnedPart part);
 
@@ -105,6 +108,20 @@ final class Admission {
     }
 
     private boolean advance(HostFence host, HostFence.Lane lane, OwnedPart part) {
+        MappingCheck.Verdict mapping = door.mapping(part);
+        if (mapping == MappingCheck.Verdict.PENDING && !fence.isTooOld(part)) {
+            return false;
+        }
+        if (mapping != MappingCheck.Verdict.MAPPED) {
+            lane.waiting.removeFirst();
+            lane.isDraining = false;
+            if (mapping == MappingCheck.Verdict.UNMAPPED) {
+                door.onForbidden(part, IoError.NO_SUCH_VOLUME);
+            } else {
+                door.onRefused(part, Refusal.AGE);
+            }
+            return true;
+        }
         if (part.message.action() instanceof Action.Flush) {
             lane.waiting.removeFirst();
             door.onFlush(part);

@@ -27,6 +27,7 @@ final class Entrance implements Admission.Door {
     private final TrafficWatch traffic;
     private final KeptContents kept;
     private final Admission admission;
+    private final MappingCheck mappings;
     private final VolumeTurns turns;
     private final int waitingPartsMax;
     private long admissions;
@@ -51,6 +52,7 @@ final class Entrance implements Admission.Door {
         this.traffic = traffic;
         this.kept = kept;
         this.admission = new Admission(this, fence, context);
+        this.mappings = new MappingCheck(volume.id, context, admission::advanceAll);
         this.turns = new VolumeTurns(volume.record().pool(), context.throttle(), admission);
         this.waitingPartsMax = context.settings().waitingPartsMax();
         readLimits();
@@ -58,6 +60,10 @@ final class Entrance implements Admission.Door {
 
     Admission admission() {
         return admission;
+    }
+
+    MappingCheck mappings() {
+        return mappings;
     }
 
     /** How many parts were admitted, the newest one's number. */
@@ -95,7 +101,9 @@ final class Entrance implements Admission.Door {
         } else if (answers.owed() > context.settings().ownedPartsMax()
                 || context.bytes().isOver()) {
             answers.fail(part, IoError.OVERLOADED);
-        } else if (volume.isOpen() && message.action() instanceof Action.Flush) {
+        } else if (volume.isOpen()
+                && message.action() instanceof Action.Flush
+                && mappings.isMapped(message.host())) {
             onFlush(part);
         } else {
             HostFence.Lane lane = host.lane(from, message.connection());
@@ -133,6 +141,11 @@ final class Entrance implements Admission.Door {
     @Override
     public boolean isInside(OwnedPart part) {
         return part.isInside(volume.record()) || !context.rules().has(Rule.SHRINK_SEEN);
+    }
+
+    @Override
+    public MappingCheck.Verdict mapping(OwnedPart part) {
+        return mappings.check(part);
     }
 
     @Override

@@ -94,7 +94,13 @@ public record FenceRules(Set<Rule> off) {
         /** ... and when nothing that it forbids is under way any more ("Reservations"). */
         RESERVATION_DRAIN,
         /** Nothing is written while the volume is protected, whoever sends it ("Reservations"). */
-        PROTECTION_CHECK
+        PROTECTION_CHECK,
+        /** The owner admits only hosts that are mapped in its own view ("Mappings"). */
+        MAPPING_CHECK,
+        /** An unmap is confirmed only by an owner whose view includes it ("Mappings"). */
+        UNMAP_READ_INDEX,
+        /** An unmap is confirmed only when the host's admitted parts are decided ("Mappings"). */
+        UNMAP_DRAIN
     }
 
     /** What runs in production. */

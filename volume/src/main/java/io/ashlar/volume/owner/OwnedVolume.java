@@ -69,6 +69,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
     private final Admission admission;
     private final Flushes flushes;
     private final OwnerControls controls;
+    private final UnmapFences unmaps;
     private final ResetNews resets;
     private final ReservationChanges changes;
     private final TrafficWatch traffic;
@@ -111,6 +112,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         this.changes = new ReservationChanges(this, context, issuer);
         this.controls =
                 new OwnerControls(this, context, issuer, flushes, admission, changes, resets);
+        this.unmaps = new UnmapFences(this, context, issuer, entrance.mappings());
     }
 
     /** Whether it answers what hosts ask. */
@@ -226,6 +228,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         givenUp.forEach(part -> answers.refuse(part, Refusal.EPOCH));
         flushes.takeAll().forEach(part -> answers.refuse(part, Refusal.EPOCH));
         controls.cancelAll();
+        unmaps.cancelAll();
         MoveOut ending = move;
         if (ending != null) {
             ending.onDeposed(newer);
@@ -289,6 +292,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
             flushes.answerReady();
             controls.answerReady();
             changes.answerReady();
+            unmaps.answerReady();
             admission.advance(part.host);
             fence.forgetIfIdle(part.host);
         }
@@ -334,7 +338,10 @@ final class OwnedVolume implements PartIssuer.Decisions {
     @Override
     public @Nullable ToIngress answerIfDropped(OwnedPart part) {
         ToIngress answer = controls.answerIfDropped(part);
-        return answer != null ? answer : changes.answerIfDropped(part);
+        if (answer == null) {
+            answer = changes.answerIfDropped(part);
+        }
+        return answer != null ? answer : unmaps.answerIfDropped(part);
     }
 
     @Override
@@ -362,7 +369,20 @@ final class OwnedVolume implements PartIssuer.Decisions {
     }
 
     void onControl(ProcessId from, ToOwner.Control message) {
-        controls.onControl(from, message, entrance.number());
+        if (message.isUnmapFence()) {
+            unmaps.onRequest(from, message);
+        } else if (message.scope().isOfAll() && !entrance.mappings().isMapped(message.host())) {
+            context.proof().afterBarrier(() -> onResetByUnmapped(from, message));
+        } else {
+            controls.onControl(from, message, entrance.number());
+        }
+    }
+
+    /** If the host is still unmapped in a current view, its reset affects only its own session. */
+    private void onResetByUnmapped(ProcessId from, ToOwner.Control message) {
+        boolean isMapped = entrance.mappings().isMapped(message.host());
+        controls.onControl(
+                from, isMapped ? message : message.with(ToOwner.Scope.NEXUS), entrance.number());
     }
 
     // ---- moves
@@ -390,6 +410,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
     void freeze() {
         state = State.HANDED;
         controls.cancelAll();
+        unmaps.cancelAll();
     }
 
     /** Commands are held no longer: their hosts may repeat them when an owner serves again. */

@@ -162,6 +162,23 @@ public sealed interface ToOwner extends PeerMessage {
             implements ToOwner {
         public static final int TYPE = 0x0401;
 
+        /**
+         * Asks the owner to confirm that all unmapped hosts are fenced. It is encoded as an abort
+         * without a host, which every release decodes, so it works before an upgrade is finalized.
+         * An owner that lacks the rule aborts nothing, and confirms.
+         */
+        public static Control unmapFence(long id, VolumeId volume) {
+            return new Control(id, volume, Scope.ABORT, "", 0, 0);
+        }
+
+        public boolean isUnmapFence() {
+            return scope == Scope.ABORT && host.isEmpty();
+        }
+
+        public Control with(Scope other) {
+            return new Control(id, volume, other, host, association, subject);
+        }
+
         @Override
         public int type() {
             return TYPE;

@@ -1,0 +1,95 @@
+package io.ashlar.volume.owner;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.volume.ingress.Visibility;
+import io.ashlar.volume.owner.FenceRules.Rule;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Checks at the owner that a volume is mapped to a host (docs/protocol.md, "Mappings"). Owned by
+ * the volume's shard.
+ *
+ * <p>The ingress has seen a mapping, so if the owner sees none, one of the two views lags. A read
+ * index decides which.
+ */
+final class MappingCheck {
+    enum Verdict {
+        MAPPED,
+        UNMAPPED,
+        /** A read index has been requested. */
+        PENDING
+    }
+
+    private final VolumeId volume;
+    private final OwnerContext context;
+    private final Runnable onReadIndex;
+
+    /** Hosts found mapped in the view at {@link #cachedIndex}. A host may have 1,000s of LUNs. */
+    private final Set<String> cached = new HashSet<>();
+
+    private long cachedIndex = -1;
+
+    /** When the last read index that the view has reached was requested. */
+    private long currentAsOfNanos;
+
+    private boolean isReading;
+
+    /**
+     * @param onReadIndex checks the parts again whose verdict was pending
+     */
+    MappingCheck(VolumeId volume, OwnerContext context, Runnable onReadIndex) {
+        this.volume = volume;
+        this.context = context;
+        this.onReadIndex = onReadIndex;
+        this.currentAsOfNanos = context.clock().nanos();
+    }
+
+    /** According to this node's view, which may lag. {@link Entrance#obstacle} checks imports. */
+    boolean isMapped(String host) {
+        ControlState view = context.metadata().state();
+        if (view.index() != cachedIndex) {
+            cachedIndex = view.index();
+            cached.clear();
+        }
+        if (cached.contains(host)) {
+            return true;
+        }
+        VolumeRecord record = view.volumes().get(volume);
+        boolean isMapped =
+                ImportRecord.isImport(host)
+                        || (record != null && Visibility.isVisible(view, host, record));
+        if (isMapped) {
+            cached.add(host);
+        }
+        return isMapped;
+    }
+
+    Verdict check(OwnedPart part) {
+        if (isMapped(part.message.host()) || !context.rules().has(Rule.MAPPING_CHECK)) {
+            return Verdict.MAPPED;
+        }
+        if (currentAsOfNanos - part.nanos > 0) {
+            return Verdict.UNMAPPED;
+        }
+        requestReadIndex();
+        return Verdict.PENDING;
+    }
+
+    private void requestReadIndex() {
+        if (isReading) {
+            return;
+        }
+        isReading = true;
+        long requestedNanos = context.clock().nanos();
+        context.proof()
+                .afterBarrier(() -> {
+                    isReading = false;
+                    currentAsOfNanos = requestedNanos;
+                    onReadIndex.run();
+                });
+    }
+}
