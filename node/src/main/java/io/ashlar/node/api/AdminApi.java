@@ -69,8 +69,10 @@ public final class AdminApi {
         Stamps stamps = new Stamps(local);
         NodeHandlers nodes = new NodeHandlers(control, cluster, local, stamps);
         KeyHandlers keys = new KeyHandlers(control, cluster, local);
-        VolumeHandlers volumes = new VolumeHandlers(control, cluster, fences, keys, random);
-        HostHandlers hosts = new HostHandlers(control);
+        Unmapping unmapping = new Unmapping(control, local);
+        VolumeHandlers volumes =
+                new VolumeHandlers(control, cluster, fences, keys, unmapping, random);
+        HostHandlers hosts = new HostHandlers(control, unmapping);
         HostSecretHandlers secrets = new HostSecretHandlers(control, keys, hosts);
         DigestHandler digest = new DigestHandler(control, local);
 
@@ -321,7 +323,7 @@ public final class AdminApi {
                 new TokenHandlers(control, security),
                 new JoinHandlers(control, local, security, joinTokens));
         addRecovery(new RecoveryHandlers(control, local));
-        addHostGroups(new HostGroupHandlers(control));
+        addHostGroups(new HostGroupHandlers(control, unmapping));
         addTraits(volumes, new TrashHandlers(control, volumes));
 
         addSchedules(new ScheduleHandlers(control));

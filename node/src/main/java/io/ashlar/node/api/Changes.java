@@ -60,7 +60,7 @@ final class Changes {
                         "the change may have been made, but now " + e.getMessage(),
                         "check before you retry");
             }
-            if (before == null || e.status() == 503) {
+            if (before == null || e.status() == 503 || e.status() == 504) {
                 throw e;
             }
             if (request.method().equals("DELETE") && e.status() == 404) {

@@ -11,9 +11,11 @@ import java.util.List;
 /** Requests about host groups, their hosts and what is mapped to them. */
 final class HostGroupHandlers {
     private final ControlAccess control;
+    private final Unmapping unmapping;
 
-    HostGroupHandlers(ControlAccess control) {
+    HostGroupHandlers(ControlAccess control, Unmapping unmapping) {
         this.control = control;
+        this.unmapping = unmapping;
     }
 
     List<HostSchemas.HostGroup> list() {
@@ -50,7 +52,12 @@ final class HostGroupHandlers {
     }
 
     void remove(String name, String host) {
-        control.submit(new Command.LeaveHostGroup(name, InitiatorName.normalized(host)));
+        unmapping.submit(
+                new Command.LeaveHostGroup(name, InitiatorName.normalized(host)),
+                state -> {
+                    HostGroup group = state.hostGroups().get(name);
+                    return group == null ? List.of() : group.volumes().values();
+                });
     }
 
     HostSchemas.GroupMapping map(String name, String volume, HostSchemas.MapVolume request) {
@@ -62,6 +69,6 @@ final class HostGroupHandlers {
 
     void unmap(String name, String volume) {
         VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        control.submit(new Command.UnmapVolumeFromGroup(name, id));
+        unmapping.submit(new Command.UnmapVolumeFromGroup(name, id), id);
     }
 }

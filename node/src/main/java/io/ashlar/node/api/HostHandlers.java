@@ -23,9 +23,11 @@ final class HostHandlers {
             Pattern.compile("(?!(?:[in]qn|eui|naa)\\.)[!-+\\--~]+");
 
     private final ControlAccess control;
+    private final Unmapping unmapping;
 
-    HostHandlers(ControlAccess control) {
+    HostHandlers(ControlAccess control, Unmapping unmapping) {
         this.control = control;
+        this.unmapping = unmapping;
     }
 
     List<HostSchemas.Host> list() {
@@ -61,7 +63,15 @@ final class HostHandlers {
 
     HostSchemas.Host setNqn(String host, String nqn, boolean isIts) {
         String name = InitiatorName.normalized(host);
-        control.submit(new Command.SetNqn(name, nqn, isIts));
+        Command command = new Command.SetNqn(name, nqn, isIts);
+        if (isIts) {
+            control.submit(command);
+        } else {
+            unmapping.submit(
+                    command,
+                    state ->
+                            state.mappingsOf(name).values().stream().map(Mapping::volume).toList());
+        }
         return show(name);
     }
 
@@ -83,7 +93,7 @@ final class HostHandlers {
 
     void unmap(String host, String volume) {
         VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        control.submit(new Command.UnmapVolume(InitiatorName.normalized(host), id));
+        unmapping.submit(new Command.UnmapVolume(InitiatorName.normalized(host), id), id);
     }
 
     /** Shows a volume to every host, whether it is known or not. */
@@ -96,6 +106,6 @@ final class HostHandlers {
 
     void unmapFromEvery(String volume) {
         VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        control.submit(new Command.UnmapFromEveryHost(id));
+        unmapping.submit(new Command.UnmapFromEveryHost(id), id);
     }
 }

@@ -11,6 +11,7 @@ import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
@@ -78,6 +79,8 @@ public interface LocalNode {
 
     /** What changes the layers of volumes. */
     VolumeSnapshots snapshots();
+
+    HostFencing fencing();
 
     /** The placement groups of the whole cluster. */
     BlockGroups groups();

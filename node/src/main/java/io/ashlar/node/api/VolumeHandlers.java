@@ -6,6 +6,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.command.Command;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,6 +37,7 @@ final class VolumeHandlers {
     private final ClusterHandlers cluster;
     private final FenceHandlers fences;
     private final KeyHandlers keys;
+    private final Unmapping unmapping;
     private final RandomSource random;
 
     VolumeHandlers(
@@ -42,11 +45,13 @@ final class VolumeHandlers {
             ClusterHandlers cluster,
             FenceHandlers fences,
             KeyHandlers keys,
+            Unmapping unmapping,
             RandomSource random) {
         this.control = control;
         this.cluster = cluster;
         this.fences = fences;
         this.keys = keys;
+        this.unmapping = unmapping;
         this.random = random;
     }
 
@@ -221,12 +226,31 @@ final class VolumeHandlers {
 
     /** Puts a volume into the trash; or deletes it, if that is asked for or there is no trash. */
     void delete(String name, boolean now) {
-        if (now || control.current().settings().trash().isZero()) {
+        ControlState state = control.current();
+        if (!now && !state.settings().trash().isZero()) {
+            trash(name);
+        } else if (!unmapping.deleteHeld(named(state, name))) {
             change(name, v -> new Command.DeleteVolume(v.id(), v.accessEpoch()));
-        } else {
-            long millis = System.currentTimeMillis();
-            change(name, v -> new Command.TrashVolume(v.id(), v.accessEpoch(), millis));
         }
+    }
+
+    private void trash(String name) {
+        long millis = System.currentTimeMillis();
+        unmapping.run(
+                () -> change(name, v -> new Command.TrashVolume(v.id(), v.accessEpoch(), millis)),
+                state -> liveOrLastTrashed(state, name).stream().toList());
+    }
+
+    /** A retried deletion finds its volume in the trash, where names need not be unique. */
+    private static Optional<VolumeId> liveOrLastTrashed(ControlState state, String name) {
+        return state.volumeNamed(name)
+                .or(() ->
+                        state.volumes().values().stream()
+                                .filter(volume -> volume.name().equals(name))
+                                .max(
+                                        Comparator.comparingLong(volume ->
+                                                volume.traits().trashed().orElseThrow().millis())))
+                .map(VolumeRecord::id);
     }
 
     /** Gives a volume another name; hosts notice nothing. */

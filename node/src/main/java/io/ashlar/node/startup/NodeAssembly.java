@@ -66,6 +66,7 @@ import io.ashlar.replication.transport.TcpTransport;
 import io.ashlar.replication.transport.Ucx;
 import io.ashlar.security.NodeCredentials;
 import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.MoveResult;
@@ -692,6 +693,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public VolumeMoves moves() {
             return volumes.moves();
+        }
+
+        @Override
+        public HostFencing fencing() {
+            return volumes.fencing();
         }
 
         @Override

@@ -1439,6 +1439,7 @@ paths:
       tags: [hosts]
       summary: Unmap a volume from a host.
       description: >-
+        Answers when none of the host's I/O can take effect any more, or fails with not_fenced.
         A mapping that comes from a group must be removed from the group instead.
       x-ashlar-role: operator
       x-ashlar-verbs: [volume unmap]
@@ -1714,8 +1715,9 @@ components:
     Failure:
       description: >-
         The request failed. Codes that matter to programs: out_of_touch (this node has no contact
-        with a leader; try another node) and unknown_outcome (the change may or may not have been
-        made).
+        with a leader; try another node), unknown_outcome (the change may or may not have been
+        made) and not_fenced (a mapping is removed, but the host's I/O may not have stopped; repeat
+        the request).
       content: {application/json: {schema: {$ref: '#/components/schemas/Failure'}}}
 
   schemas:

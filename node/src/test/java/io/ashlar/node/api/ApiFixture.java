@@ -19,6 +19,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
@@ -36,6 +37,7 @@ import io.ashlar.replication.transport.LinkStatus;
 import io.ashlar.replication.transport.Ucx;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.FenceCertificate;
+import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -63,6 +65,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -95,6 +98,14 @@ class ApiFixture {
 
     /** The sessions and controllers of node 1. */
     final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
+
+    /** The volumes whose owners were asked to fence unmapped hosts, and to hold all I/O. */
+    final List<VolumeId> fenced = new CopyOnWriteArrayList<>();
+
+    final List<VolumeId> held = new CopyOnWriteArrayList<>();
+
+    /** Volumes whose owners answer neither request. */
+    final Set<VolumeId> unavailable = new HashSet<>();
 
     /** What was written by imports. */
     final List<IoRequest> imported = new ArrayList<>();
@@ -254,8 +265,23 @@ class ApiFixture {
         }
 
         @Override
+        public HostFencing fencing() {
+            return (volume, _, _, done) -> {
+                fenced.add(volume);
+                done.accept(!unavailable.contains(volume));
+            };
+        }
+
+        @Override
         public VolumeSnapshots snapshots() {
-            return new FakeSnapshots(metadata);
+            return (volumes, command, executor, done) -> {
+                held.addAll(volumes);
+                if (volumes.stream().anyMatch(unavailable::contains)) {
+                    done.accept(new Outcome.Rejected(0, Outcome.Reason.STALE, "no owner; retry"));
+                } else {
+                    new FakeSnapshots(metadata).change(volumes, command, executor, done);
+                }
+            };
         }
 
         @Override

@@ -23,11 +23,11 @@ public final class NvmeController implements AutoCloseable {
     private static final int FABRICS = 0x7F;
     private static final int ANY_CONTROLLER = 0xFFFF;
     private static final int ENABLE = 0x0046_0001;
-    private static final int TRIES_MAX = 20;
     private static final byte[] NONE = {};
 
     private final NvmeQueue admin;
     private final NvmeQueue io;
+    private int triesMax = 20;
 
     public NvmeController(InetSocketAddress port, String subsystem, String host)
             throws IOException {
@@ -104,10 +104,15 @@ public final class NvmeController implements AutoCloseable {
     private NvmeQueue.Completion retrying(ByteBuffer entry, byte[] out, int inBytes)
             throws IOException {
         NvmeQueue.Completion completion = io.execute(entry, out, inBytes);
-        for (int tries = 1; completion.status() == PATH_ERROR && tries < TRIES_MAX; tries++) {
+        for (int tries = 1; completion.status() == PATH_ERROR && tries < triesMax; tries++) {
             completion = io.execute(entry, out, inBytes);
         }
         return succeeded(completion);
+    }
+
+    /** Limits how often a read or write is sent if it ends with path errors. */
+    public void limitTries(int tries) {
+        triesMax = tries;
     }
 
     /** Writes up to 8 KiB; retries after path errors. */
