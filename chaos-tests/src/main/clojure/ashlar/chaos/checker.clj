@@ -5,6 +5,7 @@
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
   (:require [ashlar.chaos.calls :as calls]
             [ashlar.chaos.checker.admin :as admin]
+            [ashlar.chaos.checker.handover :as handover]
             [ashlar.chaos.checker.logs :as logs]
             [ashlar.chaos.checker.progress :as progress]
             [ashlar.chaos.checker.register :as register]
@@ -63,7 +64,7 @@
 (defn- history-analyses
   "Pairs of a checker's name and its analysis, for the workloads that ran."
   [all-calls]
-  (let [{transfers :transfer snapshots :snapshot administration :admin :as workloads}
+  (let [{transfers :transfer snapshots :snapshot administration :admin handovers :handover :as workloads}
         (group-by calls/workload all-calls)
         registers (concat (:register workloads) snapshots)]
     (cond-> []
@@ -71,7 +72,8 @@
                             [:stale-writes #(register/check-stale-writes registers)])
       transfers (conj [:transfers #(transfer/check transfers)])
       snapshots (conj [:snapshots #(snapshot/check snapshots)])
-      administration (conj [:administration #(admin/check administration)]))))
+      administration (conj [:administration #(admin/check administration)])
+      handovers (conj [:handovers #(handover/check handovers)]))))
 
 (defn check
   "{:valid? true, false or :unknown, :checkers {name result}, :operations [...], :pauses {kind ...}}"

@@ -6,12 +6,13 @@
             [ashlar.chaos.paths :as paths]
             [ashlar.chaos.scratch :as scratch]
             [clojure.string :as str])
-  (:import (io.ashlar.systemtests.iscsi ScsiCommand SessionOptions)
+  (:import (io.ashlar.systemtests.iscsi IscsiSession ScsiCommand ScsiResult SessionOptions)
            (io.ashlar.systemtests.multipath HardError MultipathClient MultipathOptions)
            (io.ashlar.systemtests.nvme NvmeError NvmeMultipath)
            (java.io IOException)
            (java.net ConnectException)
-           (java.time Duration)))
+           (java.time Duration)
+           (java.util.concurrent TimeoutException)))
 
 (def sector-bytes 512)
 
@@ -23,6 +24,7 @@
 (def ^:private scsi-miscompare 0x1d00)
 (def ^:private scsi-out-of-space 0x2707)
 (def ^:private nvme-out-of-space 0x081)
+(def ^:private nvme-invalid-namespace 0x00b)
 
 (defprotocol Host
   (read-sectors [host volume sector length])
@@ -48,6 +50,36 @@
   (select-path [_ index] (.select multipath index))
   (disconnect [_] (.close multipath) []))
 
+(defn- execute-on-path
+  "Sends a command on the selected path, again only after a unit attention. Drops a failed session."
+  ^ScsiResult [{:keys [options sessions path]} ^ScsiCommand command]
+  (let [index @path
+        ^IscsiSession session (or (@sessions index)
+                                  ((swap! sessions assoc index (IscsiSession/login (options index))) index))
+        attempt #(try
+                   (.execute session command (.command ^MultipathOptions timeouts))
+                   (catch Exception e
+                     (.close session)
+                     (swap! sessions dissoc index)
+                     (throw (if (instance? TimeoutException e) (IOException. "timed out" e) e))))
+        ^ScsiResult result (->> (repeatedly 4 attempt)
+                                (drop-while #(= ScsiResult/UNIT_ATTENTION (ScsiResult/.senseKey %)))
+                                first)]
+    (if (and result (.isGood result))
+      result
+      (throw (IOException. (str (or result "unit attentions")))))))
+
+;; An iSCSI host without multipath software, for one thread. It logs in when it first uses a path.
+(defrecord SinglePathHost [id protocol luns options sessions path]
+  Host
+  (read-sectors [this volume sector length]
+    (.dataIn (execute-on-path this (ScsiCommand/read (luns (:name volume)) sector
+                                                     (quot length sector-bytes) sector-bytes))))
+  (write-sectors [this volume sector data]
+    (execute-on-path this (ScsiCommand/write (luns (:name volume)) sector data sector-bytes)))
+  (select-path [_ index] (reset! path (mod index (count options))))
+  (disconnect [_] (run! IscsiSession/.close (vals @sessions)) []))
+
 (defn- register [{:keys [hosts]} host]
   (swap! hosts conj host)
   host)
@@ -64,15 +96,36 @@
                    [(:name volume) (MultipathClient/open (vec sessions) lun timeouts)]))]
     (register env (->IscsiHost id :iscsi (into {} (map-indexed attach) volumes)))))
 
+(defn nvme?
+  "Whether the cluster serves NVMe/TCP."
+  [{:keys [paths]}]
+  (boolean (seq (paths/addresses paths :nvme))))
+
+(defn- nvme-multipath [{:keys [paths target]} host-name events?]
+  (NvmeMultipath. (paths/addresses paths :nvme) (str/replace-first target #"^iqn" "nqn") host-name
+                  timeouts (boolean events?)))
+
+(defn attach
+  "A host for one thread, under a name that the caller has created and mapped. `luns` are by volume
+  name. It connects lazily, and follows `select-path` over both protocols."
+  [{:keys [paths target] :as env} protocol host-name luns]
+  (register env (case protocol
+                  :nvme (->NvmeHost host-name :nvme (nvme-multipath env host-name false))
+                  :iscsi (->SinglePathHost
+                          host-name :iscsi luns
+                          (mapv #(-> (SessionOptions/of % target)
+                                     (.withInitiatorName host-name)
+                                     (.withLoginTimeout (.login ^MultipathOptions timeouts)))
+                                (paths/addresses paths :iscsi))
+                          (atom {}) (atom 0)))))
+
 (defn nvme-host
   "A host for one thread. If it asks for `events?`, nodes ping it; otherwise they refuse a write
   after a change of path. It is an iSCSI host if the cluster does not serve NVMe/TCP."
-  [{:keys [scratch paths target] :as env} id volumes events?]
-  (if-let [addresses (not-empty (paths/addresses paths :nvme))]
-    (let [host (scratch/create-host! scratch :nvme id volumes)
-          subsystem (str/replace-first target #"^iqn" "nqn")]
-      (register env (->NvmeHost id :nvme (NvmeMultipath. addresses subsystem (:name host) timeouts
-                                                         (boolean events?)))))
+  [{:keys [scratch] :as env} id volumes events?]
+  (if (nvme? env)
+    (let [host (scratch/create-host! scratch :nvme id volumes)]
+      (register env (->NvmeHost id :nvme (nvme-multipath env (:name host) events?))))
     (iscsi-host env id volumes)))
 
 (defn attributes
@@ -88,7 +141,8 @@
                 NvmeError (not= nvme-out-of-space (NvmeError/.status e))
                 false)]
     (cond-> {:type type :error (or (.getMessage e) (str e))}
-      hard? (assoc :hard-error? true))))
+      hard? (assoc :hard-error? true)
+      (and (instance? NvmeError e) (= nvme-invalid-namespace (NvmeError/.status e))) (assoc :unmapped? true))))
 
 (defn read!
   "The completion's :value is what `decode` makes of the bytes."

@@ -9,7 +9,8 @@
     :pause                    SIGSTOP                                     SIGCONT
     :restart                  graceful shutdown; returns after the exit   start
     :partition    :cuts       for each [from to], drop what one node      let it pass
-                              sends to the other's listening ports;
+                  :raft-only? sends to the other's listening ports, or
+                              only to its Raft port;
                               hosts reach all nodes
     :clock-jump   :seconds    step the wall clock, also backwards         step it back
     :power-loss   :seed       lose what the disks have not flushed        boot

@@ -18,6 +18,7 @@
             [ashlar.chaos.replicas :as replicas]
             [ashlar.chaos.scratch :as scratch]
             [ashlar.chaos.workload.admin :as admin]
+            [ashlar.chaos.workload.handover :as handover]
             [ashlar.chaos.workload.register :as register]
             [ashlar.chaos.workload.snapshot :as snapshot]
             [ashlar.chaos.workload.transfer :as transfer])
@@ -25,7 +26,7 @@
 
 (def workloads
   (array-map :register register/open :transfer transfer/open :snapshot snapshot/open
-             :admin admin/open))
+             :admin admin/open :handover handover/open))
 
 (defn- process [{:keys [recorder]} workload host]
   (history/process recorder (merge {:workload workload} (some-> host client/attributes))))

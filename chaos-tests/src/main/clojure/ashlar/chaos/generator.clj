@@ -17,6 +17,7 @@
    :partition-node    {:primitive :partition :seconds [3 10]}
    :partition-link    {:primitive :partition :seconds [3 10]}
    :partition-one-way {:primitive :partition :seconds [3 10]}
+   :partition-raft    {:primitive :partition :seconds [3 10]}
    :late-path         {:seconds [4 10]}
    :power-loss        {:primitive :power-loss :scope :one :seconds [0 4]}
    :power-loss-all    {:primitive :power-loss :scope :all :seconds [0 2]}
@@ -75,7 +76,7 @@
 (defn- cuts [^Random random kind node others]
   (let [both-ways (fn [other] [[node other] [other node]])]
     (set (case kind
-           :partition-node (mapcat both-ways others)
+           (:partition-node :partition-raft) (mapcat both-ways others)
            :partition-link (both-ways (pick random others))
            :partition-one-way (pick random [(for [other others] [other node])
                                             (for [other others] [node other])

@@ -19,6 +19,7 @@
   [{:keys [kind] :as fault}]
   (when-let [primitive-kind (:primitive (generator/faults kind))]
     (cond-> (assoc (select-keys fault [:id :nodes :cuts :seed]) :kind primitive-kind)
+      (= :partition-raft kind) (assoc :raft-only? true)
       (= :clock-jump kind) (assoc :seconds (jump-seconds fault)))))
 
 (defn- detail [{:keys [kind cuts] :as fault}]

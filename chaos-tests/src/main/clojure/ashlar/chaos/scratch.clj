@@ -23,10 +23,13 @@
 (defn- host-prefix [scratch protocol]
   (str (case protocol :iscsi "iqn" :nvme "nqn") ".2026-11.io.ashlar:" (:prefix scratch)))
 
+(defn host-name [scratch protocol short-name]
+  (str (host-prefix scratch protocol) short-name))
+
 (defn create-host!
   "A host that sees these volumes: {:name :protocol :luns {volume-name lun}}."
   [scratch protocol short-name volumes]
-  (let [host (str (host-prefix scratch protocol) short-name)
+  (let [host (host-name scratch protocol short-name)
         map! #(:lun (change! scratch :put (str "/v1/hosts/" host "/volumes/" %) {}))]
     (change! scratch :post "/v1/hosts" {:name host})
     {:name host :protocol protocol :luns (into {} (map (juxt identity map!)) (map :name volumes))}))

@@ -8,7 +8,8 @@
 
 (def ^:private wait-min-nanos 10000000)
 
-(def ^:private watched? #{:read :write :transfer :snapshot :read-snapshot :create :delete :list})
+(def ^:private watched?
+  #{:read :write :transfer :snapshot :read-snapshot :create :delete :list :map :unmap})
 
 (defn answered? [call]
   (or (calls/ok? call)

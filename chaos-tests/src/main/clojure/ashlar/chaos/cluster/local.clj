@@ -20,6 +20,7 @@
 
 (def ^:private disk-bytes (* 2 1024 1024 1024))
 (def ^:private port-offset 12000)
+(def ^:private raft-port (+ 7462 port-offset))
 (def ^:private node-options ["--heap" "512m"])
 
 (defn- installed? [program]
@@ -207,7 +208,8 @@
       :kill (kill! local nodes)
       :restart (end! local nodes ProcessHandle/.destroy)
       :pause (.pauseNode (dev local) node)
-      :partition (doseq [cut (:cuts fault)]
+      :partition (doseq [link (:cuts fault)
+                         :let [cut (conj link (if (:raft-only? fault) raft-port network/listening-ports))]]
                    (network/cut! id cut)
                    (swap! partitions update id conj cut))
       :clock-jump (set-clock! local node (:seconds fault))

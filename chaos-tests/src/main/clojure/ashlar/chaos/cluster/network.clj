@@ -45,12 +45,18 @@
   [node]
   ["nsenter" (str "--net=/run/netns/" (namespace-name node))])
 
-(defn- rule! [verb id [from to]]
-  ;; Listening ports are below the ephemeral range. The priority keeps faults' rules apart.
+(defn- rule! [verb id [from to ports]]
+  ;; The priority keeps faults' rules apart.
   (ip! "-n" (namespace-name from) "rule" verb "priority" (inc (mod id 30000))
-       "to" (address to) "ipproto tcp dport 1-32767 table 100"))
+       "to" (address to) "ipproto tcp dport" ports "table 100"))
 
-(defn cut! [id cut]
+(def listening-ports
+  "All below the ephemeral range."
+  "1-32767")
+
+(defn cut!
+  "`cut` is [from to ports]."
+  [id cut]
   (rule! "add" id cut))
 
 (defn heal! [id cut]

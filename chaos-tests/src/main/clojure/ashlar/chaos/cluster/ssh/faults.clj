@@ -28,9 +28,9 @@
 (defn- rules
   "[family selector] of routing rules for what one node sends to another. They name the ports between
   nodes, so SSH and the hosts' connections stay up, even between the same two servers."
-  [from to]
+  [services from to]
   (distinct
-   (for [service [:data :liveness :raft :api]
+   (for [service services
          :let [^InetSocketAddress source (service from)
                ^InetSocketAddress target (service to)
                address (.getAddress target)]
@@ -39,8 +39,9 @@
 
 (defn- partition-scripts
   "The priority tells apart the rules of faults that share a cut."
-  [addresses id node cuts]
-  (let [all (mapcat (fn [[_ to]] (rules (addresses node) (addresses to))) (sort cuts))
+  [addresses {:keys [id raft-only?]} node cuts]
+  (let [services (if raft-only? [:raft] [:data :liveness :raft :api])
+        all (mapcat (fn [[_ to]] (rules services (addresses node) (addresses to))) (sort cuts))
         priority (inc (mod id 1000))
         commands (fn [verb] (for [[family selector] all]
                               (shell-command "ip" family "rule" verb "priority" priority selector "blackhole")))]
@@ -60,10 +61,10 @@
 (defn scripts
   "{node {:inject script :undo script}}. Injection first arms a timer that undoes the fault; a successful
   undo cancels it. `addresses` is {node {service InetSocketAddress}}."
-  [run-id addresses {:keys [id kind nodes cuts]}]
+  [run-id addresses {:keys [id kind nodes cuts] :as fault}]
   (update-vals (cond
                  (= :partition kind) (into {} (for [[node own] (group-by first cuts)]
-                                                [node (partition-scripts addresses id node own)]))
+                                                [node (partition-scripts addresses fault node own)]))
                  (service-scripts kind) (zipmap nodes (repeat (service-scripts kind)))
                  :else (throw (ex-info (str "not injected into a deployed cluster: " (name kind)) {})))
                (partial with-timer (format "ashlar-chaos-%s-%d" run-id id))))
