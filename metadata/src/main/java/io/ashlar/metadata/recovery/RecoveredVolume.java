@@ -5,6 +5,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.recovery.VolumeChunks.Location;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Limits;
@@ -37,17 +38,16 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
     private static final int LOGICAL_BLOCK_BYTES = 512;
 
     /**
-     * @param chunks by pool
      * @param millis the time of the recovery
      */
     static RecoveredVolume of(
             ControlState state,
             VolumeRecord saved,
-            SortedMap<Integer, VolumeChunks> chunks,
+            SortedMap<Location, VolumeChunks> chunks,
             long millis) {
         Set<Hold> holds = EnumSet.noneOf(Hold.class);
         VolumeRecord volume = locate(state, saved, chunks, holds);
-        VolumeChunks own = chunks.getOrDefault(volume.pool(), new VolumeChunks());
+        VolumeChunks own = chunks.getOrDefault(Location.of(volume), new VolumeChunks());
         long chunkCount = own.chunkCount(saved.layer());
         if (chunkCount > volume.chunkCount()) {
             volume = volume.withBytes(chunkCount * volume.chunkBytes());
@@ -70,26 +70,27 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
                 volume.with(at(layers, Math.max(highest, layers.newest()) + LAYER_GAP)), holds);
     }
 
-    /** Follows a move to another pool, if that has completed: the former pool is empty then. */
+    /** Follows moves between pools that have completed: the former location is empty then. */
     private static VolumeRecord locate(
             ControlState state,
             VolumeRecord volume,
-            SortedMap<Integer, VolumeChunks> chunks,
+            SortedMap<Location, VolumeChunks> chunks,
             Set<Hold> holds) {
         VolumeRecord located = volume;
-        for (Map.Entry<Integer, VolumeChunks> entry : chunks.entrySet()) {
-            Pool pool = state.pools().get(entry.getKey());
+        for (Map.Entry<Location, VolumeChunks> entry : chunks.entrySet()) {
+            Pool pool = state.pools().get(entry.getKey().pool());
             VolumeChunks there = entry.getValue();
             if (pool == null) {
                 holds.add(Hold.IN_UNKNOWN_POOL);
-            } else if (!chunks.containsKey(located.pool())) {
+            } else if (!chunks.containsKey(Location.of(located))) {
                 long first = Math.min(there.layers().first(), volume.layer());
                 if (!volume.layers().snapshots().isEmpty()) {
                     first = Math.min(first, volume.layers().snapshots().firstKey());
                 }
-                located = volume.movedTo(pool.id(), there.base(pool), first, state.index());
+                located = volume.movedTo(pool.id(), entry.getKey().base(), first, state.index());
                 holds.add(Hold.MOVED);
-            } else if (pool.id() != located.pool() && there.layers().last() >= volume.layer()) {
+            } else if (!entry.getKey().equals(Location.of(located))
+                    && there.layers().last() >= volume.layer()) {
                 // A move that the state knows copies only layers that the state knows as frozen.
                 holds.add(Hold.MOVING);
             }
@@ -115,13 +116,13 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
     static Optional<RecoveredVolume> ofUnknown(
             ControlState state,
             VolumeId id,
-            SortedMap<Integer, VolumeChunks> chunks,
+            SortedMap<Location, VolumeChunks> chunks,
             ProcessId owner) {
         return chunks.entrySet().stream()
-                .filter(entry -> state.pools().containsKey(entry.getKey()))
+                .filter(entry -> state.pools().containsKey(entry.getKey().pool()))
                 .max(Comparator.comparingLong(entry -> entry.getValue().chunkCount(0)))
                 .map(entry -> {
-                    Pool pool = Objects.requireNonNull(state.pools().get(entry.getKey()));
+                    Pool pool = Objects.requireNonNull(state.pools().get(entry.getKey().pool()));
                     VolumeChunks own = entry.getValue();
                     String name = "recovered-" + id.value();
                     while (state.volumeNamed(name).isPresent()) {
@@ -137,7 +138,7 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
                                             Limits.VOLUME_BYTES_MAX),
                                     Sizes.CHUNK_BYTES_DEFAULT,
                                     LOGICAL_BLOCK_BYTES,
-                                    own.base(pool),
+                                    entry.getKey().base(),
                                     at(VolumeLayers.FIRST, own.layers().last() + LAYER_GAP),
                                     VolumeRules.identity(state.clusterId(), id),
                                     owner,

@@ -5,6 +5,7 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.recovery.ReplicaChoice.Found;
+import io.ashlar.metadata.recovery.VolumeChunks.Location;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
@@ -29,7 +30,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Derives the first state of a new generation (ADR 31). Pure: a dry run and a real one differ only
@@ -47,11 +48,12 @@ public final class RecoveryPlan {
     private final SavedState saved;
     private final ControlState old;
     private final List<Survey> surveys;
+    private final Recovery former;
     private final long generation;
     private final long epoch;
     private final TreeMap<PgId, List<Found>> found = new TreeMap<>();
     private final TreeMap<PgId, ReplicaChoice> choices = new TreeMap<>();
-    private final TreeMap<VolumeId, SortedMap<Integer, VolumeChunks>> chunks = new TreeMap<>();
+    private final TreeMap<VolumeId, SortedMap<Location, VolumeChunks>> chunks = new TreeMap<>();
     private final TreeMap<VolumeId, Set<Hold>> holds = new TreeMap<>();
     private final TreeSet<Integer> unknownPools = new TreeSet<>();
     private final List<Long> cancelledJobs = new ArrayList<>();
@@ -59,15 +61,34 @@ public final class RecoveryPlan {
     private ControlState state;
 
     /**
-     * @param surveys of different nodes; the first has a device, and becomes the only voter
+     * @param lineage of surveys of different nodes; the first has a device, and becomes the only
+     *     voter
      * @param nowMillis since 1970
      */
+    public RecoveryPlan(Lineage lineage, long nowMillis) {
+        this(lineage.saved(), lineage.surveys(), lineage.abandoned(), nowMillis);
+    }
+
+    /** For a cluster that has no other generation than that of the saved state. */
     public RecoveryPlan(SavedState saved, List<Survey> surveys, long nowMillis) {
+        this(saved, surveys, List.of(), nowMillis);
+    }
+
+    private RecoveryPlan(
+            SavedState saved, List<Survey> surveys, List<Recovery> abandoned, long nowMillis) {
         this.saved = saved;
-        this.old = saved.backup().state();
+        this.old = saved.state();
         this.surveys = List.copyOf(surveys);
+        Recovery before = old.recovery();
+        for (Recovery unused : abandoned) {
+            before = before.thenAbandoning(unused);
+        }
+        this.former = before;
         this.state = old.at(old.index() + 1);
-        this.generation = Math.max(nowMillis, old.recovery().generation() + 1);
+        this.generation =
+                Math.max(
+                        nowMillis,
+                        former.history().mapToLong(Recovery::generation).max().orElse(0) + 1);
         for (Survey survey : surveys) {
             survey.replicas()
                     .forEach(replica ->
@@ -86,13 +107,14 @@ public final class RecoveryPlan {
     }
 
     private long highestEpoch() {
-        return LongStream.concat(
-                        old.placementGroups().values().stream().mapToLong(PgConfig::epoch),
+        return Stream.of(
+                        old.placementGroups().values().stream().map(PgConfig::epoch),
+                        former.history().map(Recovery::epoch),
                         found.values().stream()
                                 .flatMap(List::stream)
-                                .mapToLong(each -> each.replica().epoch()))
-                .max()
-                .orElse(0);
+                                .map(each -> each.replica().epoch()))
+                .flatMap(epochs -> epochs)
+                .reduce(0L, Math::max);
     }
 
     /** Nodes may have joined, or got other keys and addresses, after the state was saved. */
@@ -145,8 +167,9 @@ public final class RecoveryPlan {
     private void note(Survey.Replica replica) {
         for (Survey.Layer layer : replica.layers()) {
             chunks.computeIfAbsent(layer.volume(), _ -> new TreeMap<>())
-                    .computeIfAbsent(replica.group().pool(), _ -> new VolumeChunks())
-                    .add(replica.group(), layer);
+                    .computeIfAbsent(
+                            Location.of(replica.group(), layer, old), _ -> new VolumeChunks())
+                    .add(layer);
         }
     }
 
@@ -308,7 +331,7 @@ public final class RecoveryPlan {
                                         positions,
                                         isOpen,
                                         holds,
-                                        old.recovery().asFormer()));
+                                        former.asFormer()));
     }
 
     /** The first state of the new generation. */

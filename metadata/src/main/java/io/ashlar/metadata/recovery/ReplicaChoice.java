@@ -42,6 +42,17 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
      */
     static ReplicaChoice of(
             PgConfig group, List<Found> found, List<NodeRecord> nodes, Recovery former) {
+        List<Found> related =
+                found.stream().filter(each -> !former.lacksWritesOf(each.replica)).toList();
+        if (related.size() == found.size()) {
+            return of(group, found, nodes);
+        }
+        // Two histories cannot be merged. The state's own is kept in all groups that have it.
+        ReplicaChoice own = of(group, related.isEmpty() ? found : related, nodes);
+        return new ReplicaChoice(own.members, own.position, false);
+    }
+
+    private static ReplicaChoice of(PgConfig group, List<Found> found, List<NodeRecord> nodes) {
         boolean wasReconfigured =
                 found.stream().anyMatch(each -> each.replica.epoch() > group.epoch());
         // Only a member or a learner gets entries of an epoch, so the logs outrank an older state.
@@ -50,10 +61,7 @@ record ReplicaChoice(List<Found> members, Position position, boolean isInSync) {
                 newest(candidates.stream().filter(each -> !each.replica.isLearning()).toList());
         if (!newest.isEmpty()) {
             Position position = position(group, newest);
-            if (found.stream()
-                    .noneMatch(each ->
-                            position.isBehind(each.replica)
-                                    || former.lacksWritesOf(each.replica))) {
+            if (found.stream().noneMatch(each -> position.isBehind(each.replica))) {
                 return new ReplicaChoice(newest, position, true);
             }
         }

@@ -1,21 +1,46 @@
 package io.ashlar.metadata.recovery;
 
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.state.VolumeRecord;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 
-/** What the kept replicas of one pool have of one volume. */
+/** What the kept replicas have of one volume, at one location. */
 final class VolumeChunks {
+    /**
+     * Where a volume's chunks are placed. Each move draws a new base, so a volume that has returned
+     * to its pool is usually at another location than before.
+     *
+     * @param base the placement group of chunk 0; 0 if the pool is unknown
+     */
+    record Location(int pool, int base) implements Comparable<Location> {
+        static Location of(VolumeRecord volume) {
+            return new Location(volume.pool(), volume.base());
+        }
+
+        static Location of(PgId group, Survey.Layer layer, ControlState state) {
+            Pool pool = state.pools().get(group.pool());
+            int groups = pool == null ? 1 : pool.pgCount();
+            return new Location(
+                    group.pool(), Math.floorMod(group.index() - layer.lastChunk(), groups));
+        }
+
+        @Override
+        public int compareTo(Location other) {
+            return pool != other.pool
+                    ? Integer.compare(pool, other.pool)
+                    : Integer.compare(base, other.base);
+        }
+    }
+
     /** The highest chunk index of each layer. */
     private final TreeMap<Long, Long> lastChunks = new TreeMap<>();
 
-    private long groupMinusChunk;
-
-    void add(PgId group, Survey.Layer layer) {
+    void add(Survey.Layer layer) {
         lastChunks.merge(layer.layer(), layer.lastChunk(), Math::max);
-        groupMinusChunk = group.index() - layer.lastChunk();
     }
 
     NavigableSet<Long> layers() {
@@ -28,10 +53,5 @@ final class VolumeChunks {
                 .mapToLong(last -> last + 1)
                 .max()
                 .orElse(0);
-    }
-
-    /** The placement group of chunk 0. */
-    int base(Pool pool) {
-        return Math.floorMod(groupMinusChunk, pool.pgCount());
     }
 }

@@ -5,18 +5,24 @@ public enum Hold {
     OLD_STATE(
             0,
             "the state is older than the disks: if the volume or one of its snapshots was deleted"
-                    + " since, it is incomplete now, and later changes of its size and mappings are undone"),
+                    + " since, it is incomplete now, and later changes of its size and mappings are undone."
+                    + " It shows old blocks if it was rolled back, shrunk, formatted or flattened since,"
+                    + " or if it rested on a snapshot and was moved to another pool and back"),
     NEWER_LAYERS(
             1,
             "it has writes in layers that the state does not know; they are included, which is"
                     + " correct unless it was rolled back, shrunk or formatted since"),
     GROWN(
             2,
-            "it was enlarged since, and now ends with its last written chunk; resize it to its real size"),
-    MOVED(3, "it was moved to another pool since, and is read from there"),
+            "it has chunks beyond its saved size, since it was enlarged or moved, and now ends with the"
+                    + " last of them; resize it to its real size"),
+    MOVED(
+            3,
+            "it was moved between pools since, and is read from where its chunks are; a clone is"
+                    + " incomplete if that move had not ended"),
     MOVING(
             4,
-            "it has chunks in two pools; it is read from the former, which is correct unless its"
+            "it has chunks in two places; it is read from the former, which is correct unless its"
                     + " move had completed"),
     IN_UNKNOWN_POOL(
             5,
@@ -27,7 +33,7 @@ public enum Hold {
             7,
             "it was created since, and is rebuilt from its chunks with default settings; resize it"
                     + " to its real size. It is unusable if it was encrypted, a clone, or had another"
-                    + " chunk size"),
+                    + " chunk size, and shows old blocks if it was rolled back, shrunk or formatted"),
     LOST_WRITES(
             8, "a placement group had no up-to-date replica, so parts of it may be old or zeros");
 

@@ -4,11 +4,13 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The last recovery from a lost majority (docs/protocol.md, "Generations").
@@ -66,19 +68,57 @@ public record Recovery(
         public boolean isBehind(Survey.Replica replica) {
             return replica.epoch() > epoch || replica.committed() > sequence;
         }
+
+        public boolean isBehind(Position other) {
+            return other.epoch > epoch || other.sequence > sequence;
+        }
     }
 
     /** Whether a replica that comes back has writes which the recovered cluster lacks. */
     public boolean lacksWritesOf(Survey.Replica replica) {
-        if (former.isPresent() && former.get().lacksWritesOf(replica)) {
-            return true;
-        }
+        boolean isOfAbandoned =
+                history()
+                        .filter(recovery -> recovery.epoch <= replica.epoch())
+                        .max(Comparator.comparingLong(Recovery::epoch))
+                        .filter(Recovery::isAbandoned)
+                        .isPresent();
+        return !isOfAbandoned && history().anyMatch(recovery -> recovery.leftOut(replica));
+    }
+
+    private boolean leftOut(Survey.Replica replica) {
         Position position = positions.get(replica.group());
         if (position != null) {
             return replica.epoch() < epoch && position.isBehind(replica);
         }
         int pool = replica.group().pool();
         return pool >= unknownPoolsFrom && pool < unknownPoolsTo && replica.sequence() > 0;
+    }
+
+    /** This recovery and those before it, the newest first; empty if there was none. */
+    public Stream<Recovery> history() {
+        return Stream.iterate(this, each -> each.generation != 0, each -> each.former.orElse(NONE));
+    }
+
+    /**
+     * Whether a later recovery gave this generation up, unused. It stays in the history, without
+     * positions, so that its log entries are not taken for newer data.
+     */
+    public boolean isAbandoned() {
+        return generation != 0 && positions.isEmpty();
+    }
+
+    /** This history, followed by a generation that is given up. */
+    public Recovery thenAbandoning(Recovery unused) {
+        return new Recovery(
+                unused.generation,
+                unused.stateMillis,
+                unused.epoch,
+                0,
+                0,
+                Collections.emptySortedMap(),
+                false,
+                Collections.emptySortedMap(),
+                asFormer());
     }
 
     public boolean holds(VolumeId volume) {

@@ -29,6 +29,10 @@ public record Survey(
         replicas = List.copyOf(replicas);
     }
 
+    public Survey withReplicas(List<Replica> others) {
+        return new Survey(cluster, node, key, log, backup, isBackupOutdated, others);
+    }
+
     /**
      * What one device has of a placement group.
      *

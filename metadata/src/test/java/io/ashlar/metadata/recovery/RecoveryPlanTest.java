@@ -318,7 +318,7 @@ class RecoveryPlanTest {
             Optional<StateBackup> backup = Optional.of(new StateBackup(committed, 0, term));
             Survey both =
                     new Survey(node.cluster(), node.node(), "", log, backup, false, List.of());
-            SavedState saved = SavedState.newest(List.of(both), backup).orElseThrow();
+            SavedState saved = Lineage.of(List.of(both), backup).orElseThrow().saved();
             assertThat(saved.origin())
                     .isEqualTo(term == 4 ? "the Raft log of node 1" : "a backup on node 1");
             assertThat(saved.mayBeOld()).isFalse();

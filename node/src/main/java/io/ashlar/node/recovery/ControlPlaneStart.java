@@ -10,8 +10,9 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.recovery.Lineage;
+import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.OperatorException;
@@ -49,6 +50,10 @@ public final class ControlPlaneStart {
     private final ControlPlaneRepair repair;
     private final GenerationGuard guard;
     private final Set<Voter> peers = new LinkedHashSet<>();
+
+    /** The newest backup on this node's data disks, or the initial state. */
+    private final ControlState known;
+
     private final long backupGeneration;
     private final boolean hasBackup;
     private MetadataConfig config;
@@ -80,7 +85,7 @@ public final class ControlPlaneStart {
         this.config = config;
         this.devices = devices;
         this.files = new MetadataFiles(node.metadataDirectory());
-        ControlState known =
+        this.known =
                 BackupDirectory.newestOf(node)
                         .map(StateBackup::state)
                         .orElse(ControlState.initial());
@@ -165,7 +170,7 @@ public final class ControlPlaneStart {
                 repair.leader(generation, newest.getValue())
                         .orElseThrow(() -> new IOException("the cluster has no leader"));
         if (generation > 0 && !mayDiscard) {
-            refuseNewerData(repair.stateOf(generation, leader).recovery());
+            refuseNewerData(repair.stateOf(generation, leader));
         }
         List<Voter> voters = repair.withdraw(generation, leader);
         if (generation > 0) {
@@ -177,17 +182,23 @@ public final class ControlPlaneStart {
     }
 
     /** Catching up would overwrite it. */
-    private void refuseNewerData(Recovery recovery) {
+    private void refuseNewerData(ControlState recovered) {
         List<PgId> newer =
                 devices.stream()
                         .flatMap(device -> new StoredReplicas(device).logs().stream())
-                        .filter(recovery::lacksWritesOf)
+                        .filter(recovered.recovery()::lacksWritesOf)
                         .map(Survey.Replica::group)
                         .toList();
-        if (!newer.isEmpty()) {
+        List<AuditEntry> changes =
+                backupGeneration == generation
+                        ? List.of()
+                        : Lineage.missingChanges(known, recovered);
+        if (!newer.isEmpty() || !changes.isEmpty()) {
             throw OperatorException.start(
-                    "this node has newer data than the recovered cluster, in "
-                            + RecoveryReport.groups(newer)
+                    "this node has newer data than the recovered cluster"
+                            + (newer.isEmpty()
+                                    ? ": " + RecoveryReport.changes(changes)
+                                    : ", in " + RecoveryReport.groups(newer))
                             + "; nothing was changed. To keep that data, stop the other nodes and run 'ashlar recovery start' here;"
                             + " to lose it, run 'ashlar node rejoin --"
                             + DISCARD

@@ -2,9 +2,12 @@ package io.ashlar.node.recovery;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryPlan;
 import io.ashlar.metadata.recovery.SavedState;
+import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.time.Instant;
@@ -20,7 +23,9 @@ final class RecoveryReport {
 
     private RecoveryReport() {}
 
-    static String of(SavedState saved, List<Survey> surveys, RecoveryPlan plan) {
+    static String of(Lineage lineage, RecoveryPlan plan) {
+        SavedState saved = lineage.saved();
+        List<Survey> surveys = lineage.surveys();
         ControlState state = plan.state();
         String time = time(saved.backup().millis());
         List<String> lines = new ArrayList<>();
@@ -31,6 +36,12 @@ final class RecoveryReport {
                         + time
                         + " at index "
                         + saved.backup().state().index());
+        for (Recovery unused : lineage.abandoned()) {
+            lines.add(
+                    "The recovery of "
+                            + time(unused.generation())
+                            + " is abandoned; nothing was written or changed after it");
+        }
         lines.add(
                 "Surveyed: " + nodes(surveys.stream().map(survey -> survey.node().id()).toList()));
         lines.add(
@@ -53,6 +64,7 @@ final class RecoveryReport {
                             + nodes(plan.absentNodes())
                             + " received, if the cluster went on without the surveyed nodes");
         }
+        lineage.diverged().forEach(other -> lines.addAll(losses(other, state)));
         if (!plan.groupsWithLoss().isEmpty()) {
             lines.add("  - data in " + groups(plan.groupsWithLoss()));
         }
@@ -71,6 +83,37 @@ final class RecoveryReport {
         lines.add("");
         lines.addAll(volumes(state));
         return String.join("\n", lines);
+    }
+
+    /** What only a diverged history has. */
+    private static List<String> losses(SavedState other, ControlState state) {
+        List<String> lines = new ArrayList<>();
+        for (VolumeRecord volume : other.state().volumes().values()) {
+            if (!volume.isTrashed() && !state.volumes().containsKey(volume.id())) {
+                lines.add(
+                        "  - volume " + volume.name() + ", which only " + other.origin() + " has");
+            }
+        }
+        List<AuditEntry> changes = Lineage.missingChanges(other.state(), state);
+        if (!changes.isEmpty()) {
+            lines.add("  - " + changes(changes) + ", which only " + other.origin() + " has");
+        }
+        return lines;
+    }
+
+    static String otherHistory(Lineage lineage) {
+        return lineage.divergedNodes().isEmpty()
+                ? lineage.diverged().getFirst().origin()
+                : nodes(List.copyOf(lineage.divergedNodes()));
+    }
+
+    static String changes(List<AuditEntry> changes) {
+        AuditEntry first = changes.getFirst();
+        return "the change '"
+                + (first.action() + " " + first.detail()).strip()
+                + "' of "
+                + time(first.millis())
+                + (changes.size() > 1 ? " and " + (changes.size() - 1) + " later ones" : "");
     }
 
     private static List<String> volumes(ControlState state) {

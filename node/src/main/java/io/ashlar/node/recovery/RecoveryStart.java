@@ -3,9 +3,9 @@ package io.ashlar.node.recovery;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Reason;
 import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.recovery.Lineage;
 import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.recovery.RecoveryPlan;
-import io.ashlar.metadata.recovery.SavedState;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.StateBackup;
@@ -48,14 +48,22 @@ public record RecoveryStart(
                     "this node has no working data disk; mount its disks, or run this on a node that has one");
         }
         List<Survey> all = withOthers(own);
-        SavedState saved =
-                SavedState.newest(all, backup.map(file -> readBackup(file, own.cluster())))
+        Lineage lineage =
+                Lineage.of(all, backup.map(file -> readBackup(file, own.cluster())))
                         .orElseThrow(() ->
                                 OperatorException.start(
                                         "there is neither a Raft log nor a backup; add a file from 'ashlar recovery backup' with --backup, or other nodes with --survey"));
-        RecoveryPlan plan = new RecoveryPlan(saved, all, System.currentTimeMillis());
+        RecoveryPlan plan = new RecoveryPlan(lineage, System.currentTimeMillis());
         refuseRunningNodes(plan.state(), own.node().id());
-        out.accept(RecoveryReport.of(saved, all, plan));
+        out.accept(RecoveryReport.of(lineage, plan));
+        if (!acceptsLoss && !(lineage.diverged().isEmpty() && lineage.divergedNodes().isEmpty())) {
+            throw OperatorException.start(
+                    "an earlier recovery left out changes or writes of "
+                            + RecoveryReport.otherHistory(lineage)
+                            + ", and the two histories cannot be merged; to keep those, run this on"
+                            + " a node that has them, without the surveys of the recovered nodes;"
+                            + " to lose them, add --accept-data-loss");
+        }
         if (!plan.groupsWithLoss().isEmpty() && !acceptsLoss) {
             throw OperatorException.start(
                     "no surveyed node has an up-to-date replica of "

@@ -93,11 +93,17 @@ public final class SimControlLog {
     private int proposals;
 
     public SimControlLog(SimWorld world, SimNetwork network, Settings settings) {
+        this(world, network, settings, ControlState.initial());
+    }
+
+    /** A log that begins with a recovered state. */
+    public SimControlLog(
+            SimWorld world, SimNetwork network, Settings settings, ControlState first) {
         this.world = world;
         this.network = network;
         this.random = world.random().split();
         this.settings = settings;
-        states.add(ControlState.initial());
+        states.add(first);
         outcomes.add(new Outcome.Applied(0, 0));
     }
 

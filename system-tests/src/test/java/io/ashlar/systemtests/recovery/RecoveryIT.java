@@ -228,6 +228,29 @@ final class RecoveryIT {
     }
 
     @Test
+    void aRecoveryWithoutTheSurveysCanBeRepeatedWithThem() throws Exception {
+        site.found(false);
+        byte[] db = site.create("db", 16);
+        site.write("db", db);
+        site.kill(1);
+        byte[] later = site.create("later", 16);
+        site.write("later", later);
+        site.write("db", db);
+        site.kill(2, 3);
+
+        site.follow(LOST_MAJORITY);
+        site.run(2, "ashlar node rejoin").orThrow();
+        assertThat(site.refusal(2)).contains("newer data");
+
+        assertThat(site.follow(SEVERAL_NODES))
+                .contains("is abandoned", "Volumes served at once: 2 of 2");
+        site.awaitHealthy();
+        site.kill(2);
+        site.verify("later", later);
+        site.verify("db", db);
+    }
+
+    @Test
     void aStaleSurvivorNeverOverwritesNewerData() throws Exception {
         site.found(false);
         byte[] db = site.create("db", 32);

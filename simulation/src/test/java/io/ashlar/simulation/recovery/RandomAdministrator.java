@@ -1,0 +1,310 @@
+package io.ashlar.simulation.recovery;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.PgId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.simulation.world.SimRandom;
+import io.ashlar.simulation.world.SimWorld;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Writes to volumes and administers them at random, and keeps a model of their contents. */
+final class RandomAdministrator {
+    static final int CHUNK_BYTES = Sizes.CHUNK_BYTES_DEFAULT;
+
+    /** A slot is one of the first blocks of a chunk; no others are written. */
+    static final int SLOTS_PER_CHUNK = 2;
+
+    private static final int VOLUMES_MAX = 5;
+    private static final JobStamp STAMP = new JobStamp(new NodeId(1), 0, true);
+    private static final List<Action> FREQUENT = List.of(Action.WRITE, Action.WRITE, Action.MOVE);
+
+    enum Action {
+        WRITE,
+        TRIM,
+        CREATE,
+        CLONE,
+        DELETE,
+        SNAPSHOT,
+        DELETE_SNAPSHOT,
+        ROLL_BACK,
+        GROW,
+        SHRINK,
+        MOVE,
+        FLATTEN
+    }
+
+    static final class Model {
+        /** The values of the slots that are not zero. */
+        SortedMap<Integer, Long> slots = new TreeMap<>();
+
+        final Map<Long, SortedMap<Integer, Long>> snapshots = new TreeMap<>();
+
+        /** What was done to it since {@link #forgetActions}. */
+        final Set<Action> actions = EnumSet.noneOf(Action.class);
+    }
+
+    final SortedMap<VolumeId, Model> volumes = new TreeMap<>();
+    final List<String> steps = new ArrayList<>();
+    private final RecoverableCluster cluster;
+    private final SimRandom random;
+    private long counter;
+
+    RandomAdministrator(RecoverableCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.world.random().split();
+    }
+
+    void forgetActions() {
+        volumes.values().forEach(model -> model.actions.clear());
+    }
+
+    void work(int count) {
+        for (int i = 0; i < count; i++) {
+            if (volumes.isEmpty()) {
+                create();
+            }
+            VolumeId id = random.pick(List.copyOf(volumes.keySet()));
+            Model model = volumes.get(id);
+            Action action = random.pick(random.chance(0.45) ? FREQUENT : List.of(Action.values()));
+            if (perform(action, id, model) && action != Action.CREATE && action != Action.CLONE) {
+                model.actions.add(action);
+                steps.add(action + " " + id);
+            }
+        }
+    }
+
+    private VolumeRecord record(VolumeId id) {
+        return cluster.state().volumes().get(id);
+    }
+
+    private boolean perform(Action action, VolumeId id, Model model) {
+        VolumeRecord volume = record(id);
+        long epoch = volume.accessEpoch();
+        List<SnapshotRecord> snapshots = List.copyOf(volume.layers().snapshots().values());
+        SnapshotRecord snapshot = snapshots.isEmpty() ? null : random.pick(snapshots);
+        return switch (action) {
+            case WRITE -> {
+                for (int i = 0; i < 3; i++) {
+                    write(id, model);
+                }
+                yield true;
+            }
+            case TRIM -> trim(id, model);
+            case CREATE -> volumes.size() < VOLUMES_MAX && create();
+            case CLONE -> snapshot != null && volumes.size() < VOLUMES_MAX && clone(id, snapshot);
+            case DELETE ->
+                    applies(new Command.DeleteVolume(id, epoch)) && volumes.remove(id) != null;
+            case SNAPSHOT ->
+                    freezes(
+                            volume,
+                            Command.TakeSnapshots.at(new TreeMap<>(Map.of(id, epoch)), name(), 0));
+            case DELETE_SNAPSHOT ->
+                    snapshot != null && applies(new Command.DeleteSnapshot(id, snapshot.layer()));
+            case ROLL_BACK -> snapshot != null && rollBack(volume, snapshot, model);
+            case GROW ->
+                    applies(
+                            new Command.GrowVolume(
+                                    id, volume.bytes(), volume.bytes() + CHUNK_BYTES));
+            case SHRINK -> volume.chunkCount() > 1 && shrink(volume, model);
+            case MOVE -> move(id) && (random.chance(0.5) || move(id));
+            case FLATTEN -> flatten(volume);
+        };
+    }
+
+    private String name() {
+        return "n" + ++counter;
+    }
+
+    private boolean applies(Command command) {
+        return cluster.administer(command) instanceof Outcome.Applied;
+    }
+
+    private boolean freezes(VolumeRecord volume, Command command) {
+        Model model = volumes.get(volume.id());
+        model.snapshots.put(volume.layer(), new TreeMap<>(model.slots));
+        return applies(command);
+    }
+
+    private boolean create() {
+        Pool pool = random.pick(List.copyOf(cluster.state().pools().values()));
+        Command create =
+                new Command.CreateVolume(
+                        name(),
+                        pool.name(),
+                        4L * CHUNK_BYTES,
+                        CHUNK_BYTES,
+                        512,
+                        random.nextInt(pool.pgCount()),
+                        cluster.anyProcess(),
+                        -1);
+        return add(create, Action.CREATE, new TreeMap<>());
+    }
+
+    private boolean clone(VolumeId source, SnapshotRecord snapshot) {
+        return add(
+                new Command.CloneVolume(name(), source, snapshot.layer(), cluster.anyProcess(), -1),
+                Action.CLONE,
+                volumes.get(source).snapshots.get(snapshot.layer()));
+    }
+
+    private boolean add(Command command, Action action, SortedMap<Integer, Long> slots) {
+        if (!(cluster.administer(command) instanceof Outcome.Applied applied)) {
+            return false;
+        }
+        VolumeId id = new VolumeId(applied.value());
+        Model model = new Model();
+        model.slots.putAll(slots);
+        model.actions.add(action);
+        volumes.put(id, model);
+        steps.add(action + " " + id + " " + record(id).layers().below());
+        return true;
+    }
+
+    private boolean rollBack(VolumeRecord volume, SnapshotRecord to, Model model) {
+        if (!freezes(
+                volume,
+                new Command.RollBack(volume.id(), volume.accessEpoch(), to.layer(), name(), 0))) {
+            return false;
+        }
+        model.slots = new TreeMap<>(model.snapshots.get(to.layer()));
+        if (to.bytes() > volume.bytes()) {
+            model.actions.add(Action.GROW);
+        }
+        return true;
+    }
+
+    private boolean shrink(VolumeRecord volume, Model model) {
+        long bytes = volume.bytes() - CHUNK_BYTES;
+        if (!applies(
+                new Command.ShrinkVolume(
+                        volume.id(), volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
+            return false;
+        }
+        model.slots.tailMap((int) (bytes / CHUNK_BYTES) * SLOTS_PER_CHUNK).clear();
+        return true;
+    }
+
+    private boolean move(VolumeId id) {
+        Pool to = cluster.state().pools().get(3 - record(id).pool());
+        var move = JobKind.MovePool.to(id, to.id(), random.nextInt(to.pgCount()));
+        if (!(cluster.administer(new Command.StartJob(move, STAMP))
+                instanceof Outcome.Applied applied)) {
+            return false;
+        }
+        cluster.await("the move of " + id, () -> record(id).pool() == to.id());
+        // No control loop runs here, so the job and its copy points are ended by hand.
+        JobRecord job = cluster.state().jobs().all().get(applied.value());
+        cluster.apply(
+                new Command.AdvanceJob(
+                        job.id(),
+                        job.index(),
+                        JobRecord.State.DONE,
+                        job.done(),
+                        job.total(),
+                        "",
+                        STAMP));
+        record(id)
+                .layers()
+                .copyPoints()
+                .keySet()
+                .forEach(layer -> cluster.apply(new Command.EndCopyPoint(id, layer, true)));
+        cluster.world.runFor(SimWorld.SECOND);
+        return true;
+    }
+
+    private boolean flatten(VolumeRecord volume) {
+        var flatten = new JobKind.Flatten(volume.id(), volume.layers().since());
+        if (!applies(new Command.StartJob(flatten, STAMP))) {
+            return false;
+        }
+        cluster.await("flattening", () -> record(volume.id()).layers().below().isEmpty());
+        return true;
+    }
+
+    private PgId groupOf(VolumeRecord volume, int slot) {
+        return volume.placementGroup(
+                slot / SLOTS_PER_CHUNK, cluster.state().pools().get(volume.pool()));
+    }
+
+    private static int offsetOf(int slot) {
+        return slot % SLOTS_PER_CHUNK * Sizes.BLOCK_BYTES;
+    }
+
+    private int randomSlot(VolumeId id) {
+        return random.nextInt((int) record(id).chunkCount() * SLOTS_PER_CHUNK);
+    }
+
+    void write(VolumeId id, Model model) {
+        int slot = randomSlot(id);
+        Payload data =
+                Payload.of(ByteBuffer.allocate(Sizes.BLOCK_BYTES).putLong(++counter).array());
+        cluster.request(() -> {
+            VolumeRecord volume = record(id);
+            return new PgRequest.Write(
+                    groupOf(volume, slot),
+                    volume.accessEpoch(),
+                    volume.chunk(slot / SLOTS_PER_CHUNK),
+                    offsetOf(slot),
+                    data,
+                    Blocks.checksummed(data).checksums());
+        });
+        model.slots.put(slot, counter);
+    }
+
+    private boolean trim(VolumeId id, Model model) {
+        int slot = randomSlot(id);
+        cluster.request(() -> {
+            VolumeRecord volume = record(id);
+            var range =
+                    new BlockRange(volume.chunk(slot / SLOTS_PER_CHUNK), slot % SLOTS_PER_CHUNK, 1);
+            return new PgRequest.Trim(groupOf(volume, slot), volume.accessEpoch(), range);
+        });
+        model.slots.remove(slot);
+        return true;
+    }
+
+    /** The values of a volume's slots that are not zero. */
+    SortedMap<Integer, Long> read(VolumeId id) {
+        SortedMap<Integer, Long> slots = new TreeMap<>();
+        for (int i = 0; i < record(id).chunkCount() * SLOTS_PER_CHUNK; i++) {
+            int slot = i;
+            Payload data =
+                    cluster.request(
+                                    () -> {
+                                        VolumeRecord volume = record(id);
+                                        return new PgRequest.Read(
+                                                groupOf(volume, slot),
+                                                volume.accessEpoch(),
+                                                volume.chunk(slot / SLOTS_PER_CHUNK),
+                                                offsetOf(slot),
+                                                Sizes.BLOCK_BYTES);
+                                    })
+                            .data();
+            long value = ByteBuffer.wrap(data.toByteArray()).getLong();
+            if (value != 0) {
+                slots.put(slot, value);
+            }
+        }
+        return slots;
+    }
+}
