@@ -157,6 +157,11 @@ public final class MetadataServer implements AutoCloseable {
         return engine.status();
     }
 
+    /** Whether the view stands still while the cluster goes on. */
+    public boolean isStale() {
+        return engine.isStale();
+    }
+
     /**
      * Replaces the voters, one node more, less or another at a time. A node that is added must run
      * and follow, or have an empty directory.

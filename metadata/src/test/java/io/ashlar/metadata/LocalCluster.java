@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Metadata servers of one cluster within this JVM, on loopback. */
-final class LocalCluster implements AutoCloseable {
+public final class LocalCluster implements AutoCloseable {
     static final UUID BOOT = new UUID(9, 9);
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
     final UUID clusterId = UUID.randomUUID();
@@ -76,7 +76,7 @@ final class LocalCluster implements AutoCloseable {
      * address, and none that connections come from, so nobody takes a port of a server that is not
      * up at the moment.
      */
-    static List<Voter> voters(int count) {
+    public static List<Voter> voters(int count) {
         List<ServerSocket> sockets = new ArrayList<>();
         int number = CLUSTERS.incrementAndGet();
         String ip = "127.70.%d.%d".formatted(number / 250, number % 250 + 1);

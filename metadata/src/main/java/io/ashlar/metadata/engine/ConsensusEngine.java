@@ -62,6 +62,9 @@ public interface ConsensusEngine extends AutoCloseable {
 
     EngineStatus status();
 
+    /** Whether this node has committed nothing for seconds, although the cluster is ahead of it. */
+    boolean isStale();
+
     /**
      * Whether a node has confirmed what this one sends as the leader within a few timeouts; true if
      * this node does not lead.

@@ -17,7 +17,8 @@ import java.util.Optional;
  * @param voters by the newest configuration in its log
  * @param canVote whether this node votes now; a new voter does so shortly after {@code voters}
  *     names it
- * @param isInTouch whether a leader was heard of, or as leader a majority, within a few timeouts
+ * @param isInTouch whether a leader was heard of, or as leader a majority, within a few timeouts,
+ *     and the log is not stale
  */
 public record EngineStatus(
         Role role,

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.ratis;
 
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
@@ -12,6 +13,7 @@ import org.apache.ratis.server.leader.LogAppender;
 final class Appenders {
     private final Set<LogAppender> running = ConcurrentHashMap.newKeySet();
     private final LeadConfirmations lead = new LeadConfirmations(running);
+    private volatile boolean hasRestarted;
 
     /** Adds this to a server's parameters, which hand it to the factory. */
     Parameters addTo(Parameters parameters) {
@@ -34,6 +36,24 @@ final class Appenders {
 
     void remove(LogAppender appender) {
         running.remove(appender);
+    }
+
+    /** Those whose threads run. */
+    List<LogAppender> running() {
+        return running.stream().filter(LogAppender::isRunning).toList();
+    }
+
+    void onRestart() {
+        hasRestarted = true;
+    }
+
+    /** Whether Ratis has replaced a failed appender since {@link #forgetRestarts}. */
+    boolean hasRestarted() {
+        return hasRestarted;
+    }
+
+    void forgetRestarts() {
+        hasRestarted = false;
     }
 
     /** What stands before every read. */

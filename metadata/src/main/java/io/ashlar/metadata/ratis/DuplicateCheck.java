@@ -4,8 +4,6 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.EngineConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -15,10 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.ProtoUtils;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Refuses to start while another process runs as this node, as after a copy of its directories. The
@@ -28,11 +23,6 @@ import org.slf4j.LoggerFactory;
  * process. A node that has moved finds nothing at its former address and starts.
  */
 final class DuplicateCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(DuplicateCheck.class);
-
-    /** Where Ratis keeps the last configuration entry that it has applied. */
-    static final String CONFIGURATION_FILE = "raft-meta.conf";
-
     private DuplicateCheck() {}
 
     /**
@@ -41,7 +31,7 @@ final class DuplicateCheck {
      */
     static void run(EngineConfig config, PeerQueries queries, Path current) {
         Set<Voter> voters = new LinkedHashSet<>(config.voters());
-        voters.addAll(storedVoters(current.resolve(CONFIGURATION_FILE)));
+        voters.addAll(storedVoters(current));
         run(config, queries, voters);
     }
 
@@ -80,14 +70,8 @@ final class DuplicateCheck {
     }
 
     /** The configuration file may name only founders that are long gone. */
-    private static List<Voter> storedVoters(Path file) {
-        try {
-            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return Peers.fromRatis(
-                    ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getPeersList()));
-        } catch (IOException e) {
-            LOG.debug("no stored voters: {}", e.toString());
-            return List.of();
-        }
+    private static List<Voter> storedVoters(Path current) {
+        return Peers.fromRatis(
+                ProtoUtils.toRaftPeers(AppliedConfiguration.read(current).getPeersList()));
     }
 }

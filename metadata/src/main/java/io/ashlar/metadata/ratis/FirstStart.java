@@ -134,7 +134,7 @@ final class FirstStart {
                 && info.getConf().filter(conf -> !isMember(conf, self)).isPresent();
     }
 
-    private static boolean isMember(RaftConfigurationProto conf, NodeId node) {
+    static boolean isMember(RaftConfigurationProto conf, NodeId node) {
         return Stream.of(
                         conf.getPeersList(),
                         conf.getListenersList(),

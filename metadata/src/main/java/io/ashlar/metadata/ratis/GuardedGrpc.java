@@ -26,7 +26,9 @@ public final class GuardedGrpc implements RpcType {
         return new GrpcFactory(parameters) {
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(GuardedServer.around(server, appenders.lead()));
+                return super.newRaftServerRpc(
+                        GuardedServer.around(
+                                server, appenders.lead(), StaleLog.of(parameters)::report));
             }
 
             @Override

@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
@@ -27,19 +28,25 @@ final class GuardedServer implements InvocationHandler {
     private final RaftServer server;
     private final AppendGuard appends;
     private final LeadConfirmations lead;
+    private final LongConsumer leaderCommits;
 
-    private GuardedServer(RaftServer server, LeadConfirmations lead) {
+    private GuardedServer(RaftServer server, LeadConfirmations lead, LongConsumer leaderCommits) {
         this.server = server;
         this.appends = new AppendGuard(server);
         this.lead = lead;
+        this.leaderCommits = leaderCommits;
     }
 
-    static RaftServer around(RaftServer server, LeadConfirmations lead) {
+    /**
+     * @param leaderCommits gets the commit indexes in each append, even if its entries do not fit
+     */
+    static RaftServer around(
+            RaftServer server, LeadConfirmations lead, LongConsumer leaderCommits) {
         return (RaftServer)
                 Proxy.newProxyInstance(
                         RaftServer.class.getClassLoader(),
                         new Class<?>[] {RaftServer.class},
-                        new GuardedServer(server, lead));
+                        new GuardedServer(server, lead, leaderCommits));
     }
 
     @Override
@@ -56,9 +63,12 @@ final class GuardedServer implements InvocationHandler {
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }
-        return asked instanceof AppendEntriesRequestProto request
-                ? appends.check(request, result)
-                : result;
+        if (asked instanceof AppendEntriesRequestProto request) {
+            request.getCommitInfosList()
+                    .forEach(info -> leaderCommits.accept(info.getCommitIndex()));
+            return appends.check(request, result);
+        }
+        return result;
     }
 
     /**

@@ -282,11 +282,13 @@ final class LeaderClient implements AutoCloseable {
     }
 
     private RaftClient clientOf(Collection<RaftPeer> voters, RetryPolicy retries) {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        boolean hasAddress = voters.stream().anyMatch(voter -> voter.getId().equals(leader));
         return RaftClient.newBuilder()
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setRaftGroup(RaftGroup.valueOf(division.getMemberId().getGroupId(), voters))
-                .setLeaderId(division.getInfo().getLeaderId())
+                .setLeaderId(hasAddress ? leader : null)
                 .setRetryPolicy(retries)
                 .build();
     }

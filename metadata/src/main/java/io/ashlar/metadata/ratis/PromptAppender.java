@@ -44,7 +44,7 @@ final class PromptAppender extends GrpcLogAppender {
             LeaderState leaderState,
             FollowerInfo follower,
             Appenders appenders) {
-        super(server, new ListenedTo(leaderState, appenders.lead()), follower);
+        super(server, new ListenedTo(leaderState, appenders), follower);
         this.appenders = appenders;
     }
 
@@ -61,15 +61,16 @@ final class PromptAppender extends GrpcLogAppender {
     }
 
     /** The leader's state, which is told of every answer; so is who waits for some. */
-    private record ListenedTo(LeaderState state, LeadConfirmations lead) implements LeaderState {
+    private record ListenedTo(LeaderState state, Appenders appenders) implements LeaderState {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
-            lead.onReply(appender, reply);
+            appenders.lead().onReply(appender, reply);
             state.onAppendEntriesReply(appender, reply);
         }
 
         @Override
         public void restart(LogAppender appender) {
+            appenders.onRestart();
             state.restart(appender);
         }
 
@@ -92,8 +93,18 @@ final class PromptAppender extends GrpcLogAppender {
             return state.onFollowerTerm(follower, followerTerm);
         }
 
+        /**
+         * A join waits for the follower's match index, which only a reply to entries reports. If
+         * the follower has all entries from an earlier attempt, the join would block every
+         * configuration change until the next command. What it has committed matches.
+         */
         @Override
         public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
+            if (state.isFollowerBootstrapping(follower)
+                    && follower.updateMatchIndex(
+                            Math.min(commitIndex, follower.getNextIndex() - 1))) {
+                state.onFollowerSuccessAppendEntries(follower);
+            }
             state.onFollowerCommitIndex(follower, commitIndex);
         }
 

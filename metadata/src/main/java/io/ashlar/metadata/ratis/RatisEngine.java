@@ -19,7 +19,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
@@ -81,13 +80,11 @@ public final class RatisEngine implements ConsensusEngine {
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("metadata-watchdog").factory());
 
-    private final AtomicBoolean joining = new AtomicBoolean();
+    private final StaleLog staleLog = new StaleLog();
     private final RatisCalls calls = new RatisCalls();
     private final Whereabouts whereabouts;
     private final LinkProbes probes;
-
-    /** False for a node that joins: it replays old configurations that may name it. */
-    private final boolean isRestart;
+    private final Join join;
 
     private volatile RatisRun run;
     private int miscastLooks;
@@ -113,7 +110,7 @@ public final class RatisEngine implements ConsensusEngine {
                         this::reconnect,
                         this::onPeerInfo);
         this.probes = new LinkProbes(whereabouts::addressOf, this::reconnect);
-        this.isRestart = use == RaftDirectory.Use.RECOVER;
+        this.join = new Join(config, directory.current());
         boolean mayHaveVoted = use == RaftDirectory.Use.RECOVER && directory.isFirstUseInThisBoot();
         this.run =
                 RatisRun.start(
@@ -123,6 +120,7 @@ public final class RatisEngine implements ConsensusEngine {
                         machine,
                         -1,
                         whereabouts::addressOf,
+                        staleLog,
                         () -> {
                             if (mayHaveVoted) {
                                 waitOutOlderElections(config);
@@ -155,7 +153,7 @@ public final class RatisEngine implements ConsensusEngine {
     @Override
     public void follow() {
         watchdog.scheduleWithFixedDelay(
-                this::followIfStranger, 0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
+                () -> join.attempt(run.leaders()), 0, JOIN_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -308,7 +306,12 @@ public final class RatisEngine implements ConsensusEngine {
 
     @Override
     public EngineStatus status() {
-        return Statuses.of(run.division(), config.timing().electionMax());
+        return Statuses.of(run.division(), config.timing().electionMax(), staleLog.isStale());
+    }
+
+    @Override
+    public boolean isStale() {
+        return staleLog.isStale();
     }
 
     @Override
@@ -379,36 +382,22 @@ public final class RatisEngine implements ConsensusEngine {
         return new EngineException(cause == null ? "no answer" : rootCause(cause));
     }
 
-    /**
-     * Asks the first voters to let this node follow, until the log's configuration names it.
-     * Whoever has made it a voter meanwhile is not disturbed.
-     */
-    private void followIfStranger() {
-        RatisRun present = run;
-        if (joining.get() || present.isVoter() || present.isListener()) {
-            return;
+    /** An exception would cancel the schedule. */
+    private void watch() {
+        try {
+            watch(run);
+        } catch (RuntimeException e) {
+            LOG.warn("checking the consensus engine", e);
         }
-        joining.set(true);
-        present.leaders()
-                .follow(
-                        config.voters(),
-                        new Voter(config.node(), config.raftAddress()),
-                        ADMIN_TIMEOUT)
-                .whenComplete((_, error) -> {
-                    joining.set(false);
-                    if (error != null) {
-                        LOG.info("not taken in as a follower yet: {}", rootCause(error));
-                    }
-                });
     }
 
-    private void watch() {
-        RatisRun present = run;
+    private void watch(RatisRun present) {
         if (present.isClosed()) {
             afterClose("the consensus engine is closed");
             return;
         }
         present.resumeElections();
+        present.repairLeader(TRANSFER_TIMEOUT);
         lookForOthers(present);
         miscastLooks = present.isMiscast() ? miscastLooks + 1 : 0;
         if (miscastLooks >= MISCAST_LOOKS) {
@@ -416,7 +405,36 @@ public final class RatisEngine implements ConsensusEngine {
                     present.isVoter()
                             ? "it has been given a vote"
                             : "it follows without a vote from now on");
+        } else if (join.isComplete()) {
+            checkProgress(present);
         }
+    }
+
+    private void checkProgress(RatisRun present) {
+        long committed = present.division().getRaftLog().getLastCommittedIndex();
+        switch (staleLog.check(committed)) {
+            case NONE -> {}
+            case RECONNECT -> {
+                LOG.warn(
+                        "the Raft log of {} stands still at index {} while the cluster commits"
+                                + " entries; check that the leader reaches {}",
+                        config.node(),
+                        committed,
+                        config.raftAddress());
+                present.peersInUse().forEach(this::reconnect);
+            }
+            case RESTART -> {
+                // Closing waits for the state machine, which may be stuck.
+                if (present.division().getInfo().getLastAppliedIndex() >= committed) {
+                    beginAnew("its log is stale");
+                }
+            }
+        }
+    }
+
+    /** For tests. */
+    RatisRun run() {
+        return run;
     }
 
     /** Replaces the connections to a peer that has moved or is reachable again. */
@@ -425,9 +443,12 @@ public final class RatisEngine implements ConsensusEngine {
         run.reconnect(Peers.id(node));
     }
 
-    /** Nobody sends the log to a removed node, so it has to ask. */
+    /** Nobody sends the log to a node that is removed or cut off, so it has to ask. */
     private void onPeerInfo(GroupInfoReply info) {
-        if (isRestart
+        if (Statuses.hasLeader(info.getRoleInfoProto(), config.timing().electionMax())) {
+            staleLog.report(info.getLogInfoProto().getCommitted().getIndex());
+        }
+        if (join.isComplete()
                 && FirstStart.showsRemoval(info, config.node(), run.division().getRaftConf())) {
             haltAsRemoved();
         }
@@ -464,6 +485,10 @@ public final class RatisEngine implements ConsensusEngine {
         RatisRun present = run;
         if (!present.isClosed()) {
             return; // told of a former one
+        }
+        if (!join.isComplete()) {
+            beginAnew(reason + ", and it has not joined yet");
+            return;
         }
         boolean hadVote = present.isVoter();
         boolean goesOn =
@@ -511,6 +536,7 @@ public final class RatisEngine implements ConsensusEngine {
                             machine,
                             former.applied(),
                             whereabouts::addressOf,
+                            staleLog,
                             () -> {},
                             new Ends());
         } catch (IOException | RuntimeException e) {
@@ -518,7 +544,7 @@ public final class RatisEngine implements ConsensusEngine {
         }
     }
 
-    private static String rootCause(Throwable error) {
+    static String rootCause(Throwable error) {
         Throwable cause = error;
         for (int depth = 0; depth < 10 && cause.getCause() != null; depth++) {
             cause = cause.getCause();

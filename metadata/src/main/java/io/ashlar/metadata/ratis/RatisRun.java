@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
@@ -44,7 +45,8 @@ final class RatisRun implements AutoCloseable {
     private final RaftServer.Division division;
     private final RatisStateMachine machine;
     private final LeaderClient leaders;
-    private final LeadConfirmations lead;
+    private final Appenders appenders;
+    private final LeaderRepair repair;
     private final AtomicBoolean isOver;
     private final EarlyElection election;
     private volatile long pausedAtConfiguration = -1;
@@ -63,14 +65,15 @@ final class RatisRun implements AutoCloseable {
             RaftServer.Division division,
             RatisStateMachine machine,
             LeaderClient leaders,
-            LeadConfirmations lead,
+            Appenders appenders,
             AtomicBoolean isOver,
             EarlyElection election) {
         this.server = server;
         this.division = division;
         this.machine = machine;
         this.leaders = leaders;
-        this.lead = lead;
+        this.appenders = appenders;
+        this.repair = new LeaderRepair(division, appenders);
         this.isOver = isOver;
         this.election = election;
     }
@@ -81,6 +84,7 @@ final class RatisRun implements AutoCloseable {
      * @param applied log index up to which the state machine has applied in this process, -1 if
      *     nothing
      * @param addresses the Raft address of a node, for peers that ask
+     * @param staleLog gets the commit indexes that leaders send
      * @param beforeStart called when the log has been opened, before this node takes part
      * @param ends told nothing once {@link #close} has been called
      */
@@ -91,6 +95,7 @@ final class RatisRun implements AutoCloseable {
             ReplicatedStateMachine machine,
             long applied,
             Function<NodeId, Optional<String>> addresses,
+            StaleLog staleLog,
             Runnable beforeStart,
             Ends ends)
             throws IOException {
@@ -104,7 +109,13 @@ final class RatisRun implements AutoCloseable {
                         appenders::onCommitted,
                         unless(isOver, ends::failed),
                         unless(isOver, ends::closed));
-        RaftServer server = build(config, use, properties, adapter, appenders);
+        RaftServer server =
+                build(
+                        config,
+                        use,
+                        properties,
+                        adapter,
+                        staleLog.addTo(appenders.addTo(RaftTls.parameters(config))));
         boolean complete = false;
         try {
             RaftServer.Division division =
@@ -119,7 +130,7 @@ final class RatisRun implements AutoCloseable {
                     division,
                     adapter,
                     leaders,
-                    appenders.lead(),
+                    appenders,
                     isOver,
                     new EarlyElection(server, division, config.timing().electionMin()));
         } finally {
@@ -143,7 +154,7 @@ final class RatisRun implements AutoCloseable {
             RaftDirectory.Use use,
             RaftProperties properties,
             RatisStateMachine machine,
-            Appenders appenders)
+            Parameters parameters)
             throws IOException {
         RaftGroupId groupId = RaftGroupId.valueOf(config.clusterId());
         boolean isFirstVoter = use == RaftDirectory.Use.FORMAT_AS_VOTER;
@@ -158,7 +169,7 @@ final class RatisRun implements AutoCloseable {
                                 ? StartupOption.RECOVER
                                 : StartupOption.FORMAT)
                 .setProperties(properties)
-                .setParameters(appenders.addTo(RaftTls.parameters(config)))
+                .setParameters(parameters)
                 .setStateMachine(machine)
                 .build();
     }
@@ -171,13 +182,17 @@ final class RatisRun implements AutoCloseable {
         return division;
     }
 
+    Appenders appenders() {
+        return appenders;
+    }
+
     LeaderClient leaders() {
         return leaders;
     }
 
     /** Completes when this node may read as the leader, if it is; see {@link LeadConfirmations}. */
     CompletableFuture<Void> confirmLead() {
-        return lead.confirm(division);
+        return appenders.lead().confirm(division);
     }
 
     /** Log index up to which the state machine has applied; meaningful after {@link #close}. */
@@ -243,11 +258,24 @@ final class RatisRun implements AutoCloseable {
      */
     void stepDown(Duration timeout) {
         if (division.getInfo().isLeader() && division.getRaftConf().getCurrentPeers().size() > 1) {
-            try {
-                server.transferLeadershipAsync(transfer(null, timeout));
-            } catch (IOException e) {
-                LOG.warn("{} cannot step down: {}", self(), e.toString());
-            }
+            endTerm(timeout);
+        }
+    }
+
+    /** Runs a {@link LeaderRepair} check. Even the only voter steps down; it is elected again. */
+    void repairLeader(Duration timeout) {
+        repair.check()
+                .ifPresent(defect -> {
+                    LOG.warn("{} steps down as the Raft leader: {}", self(), defect);
+                    endTerm(timeout);
+                });
+    }
+
+    private void endTerm(Duration timeout) {
+        try {
+            server.transferLeadershipAsync(transfer(null, timeout));
+        } catch (IOException e) {
+            LOG.warn("{} cannot step down: {}", self(), e.toString());
         }
     }
 

@@ -25,7 +25,7 @@ final class Statuses {
 
     private Statuses() {}
 
-    static EngineStatus of(RaftServer.Division division, Duration electionMax) {
+    static EngineStatus of(RaftServer.Division division, Duration electionMax, boolean isStale) {
         DivisionInfo info = division.getInfo();
         SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
         return new EngineStatus(
@@ -38,7 +38,15 @@ final class Statuses {
                 snapshot == null ? -1 : snapshot.getIndex(),
                 Peers.fromRatis(division.getRaftConf().getCurrentPeers()),
                 canVote(division),
-                isInTouch(division, silenceMillisMax(electionMax)));
+                !isStale && isInTouch(division, silenceMillisMax(electionMax)));
+    }
+
+    /** Whether another node leads, or has heard from its leader lately. */
+    static boolean hasLeader(RoleInfoProto role, Duration electionMax) {
+        ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
+        return role.hasLeaderInfo()
+                || (!leader.getId().getId().isEmpty()
+                        && leader.getLastRpcElapsedTimeMs() <= silenceMillisMax(electionMax));
     }
 
     /**

@@ -153,7 +153,7 @@ public final class StoredLog {
                         .setConfigurationEntry(voters)
                         .build();
         DurableFile.write(
-                directory.current().resolve(DuplicateCheck.CONFIGURATION_FILE),
+                directory.current().resolve(AppliedConfiguration.FILE),
                 entry.toByteArray(),
                 DurableFile.PRIVATE);
         Path file =

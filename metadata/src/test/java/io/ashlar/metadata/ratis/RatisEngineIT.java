@@ -153,7 +153,7 @@ class RatisEngineIT {
     }
 
     /** Appends texts; refuses "poison" at the door, and fails on "bomb". */
-    private static final class TextMachine implements ReplicatedStateMachine {
+    static final class TextMachine implements ReplicatedStateMachine {
         private volatile String text = "";
 
         @Override

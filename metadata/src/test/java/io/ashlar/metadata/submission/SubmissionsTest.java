@@ -231,6 +231,11 @@ class SubmissionsTest {
         public void onRegistered(Map<NodeId, String> raftAddresses) {}
 
         @Override
+        public boolean isStale() {
+            return false;
+        }
+
+        @Override
         public boolean isFollowing(NodeId node) {
             return true;
         }

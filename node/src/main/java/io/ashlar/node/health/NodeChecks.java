@@ -42,7 +42,8 @@ final class NodeChecks {
                             subject,
                             "%s is stalled (%s) and gives up its roles"
                                     .formatted(name, String.join(", ", answer.stalled())),
-                            "restart it if this lasts; its log has a thread dump"));
+                            (answer.inTouch() ? "" : checkRaftPort(node) + ", or ")
+                                    + "restart it if this lasts; its log has a thread dump"));
         } else if (!node.up()) {
             raise.accept(
                     HealthCode.NODE_DOWN.about(
@@ -54,8 +55,12 @@ final class NodeChecks {
                     HealthCode.NODE_OUT_OF_TOUCH.about(
                             subject,
                             name + " answers, but does not follow the control plane",
-                            "check that the other nodes reach " + node.addresses().raft()));
+                            checkRaftPort(node)));
         }
+    }
+
+    private static String checkRaftPort(NodeSchemas.Node node) {
+        return "check that the other nodes reach " + node.addresses().raft();
     }
 
     private static void checkNvme(

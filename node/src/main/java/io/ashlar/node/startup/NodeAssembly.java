@@ -409,6 +409,7 @@ public final class NodeAssembly implements AutoCloseable {
             MetadataServer server, Shards loops, Shard liveness, Shard control) {
         StallDetector detector = new StallDetector();
         detector.addStateMachine("metadata state machine", server::status);
+        detector.addCondition("metadata view", server::isStale);
         detector.addExecutor("metadata requests", server::ping);
         for (int i = 0; i < loops.all().size(); i++) {
             detector.addExecutor("data loop " + i, loops.get(i)::execute);

@@ -19,11 +19,13 @@ final class StallDetector {
 
     private static final class Component {
         final String name;
+        final int checksToStall;
         final BooleanSupplier hasProgressed;
         int idleChecks;
 
-        Component(String name, BooleanSupplier hasProgressed) {
+        Component(String name, int checksToStall, BooleanSupplier hasProgressed) {
             this.name = name;
+            this.checksToStall = checksToStall;
             this.hasProgressed = hasProgressed;
         }
     }
@@ -36,6 +38,7 @@ final class StallDetector {
         components.add(
                 new Component(
                         name,
+                        CHECKS_TO_STALL,
                         () -> {
                             boolean progressed = hasRun.getAndSet(false);
                             if (progressed) {
@@ -51,6 +54,7 @@ final class StallDetector {
         components.add(
                 new Component(
                         name,
+                        CHECKS_TO_STALL,
                         () -> {
                             EngineStatus status;
                             try {
@@ -64,6 +68,11 @@ final class StallDetector {
                         }));
     }
 
+    /** A component that detects its own stall, which therefore counts at once. */
+    void addCondition(String name, BooleanSupplier isStalled) {
+        components.add(new Component(name, 1, () -> !isStalled.getAsBoolean()));
+    }
+
     /** Checks all components and returns the names of the stalled ones. */
     List<String> check() {
         List<String> stalled = new ArrayList<>();
@@ -71,8 +80,8 @@ final class StallDetector {
             component.idleChecks =
                     component.hasProgressed.getAsBoolean()
                             ? 0
-                            : Math.min(component.idleChecks + 1, CHECKS_TO_STALL);
-            if (component.idleChecks == CHECKS_TO_STALL) {
+                            : Math.min(component.idleChecks + 1, component.checksToStall);
+            if (component.idleChecks == component.checksToStall) {
                 stalled.add(component.name);
             }
         }

@@ -11,6 +11,7 @@ import io.ashlar.systemtests.load.VerifyingLoad;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,7 @@ final class StalledNodeIT {
                 stallLeader(".*StateMachineUpdater", "metadata state machine");
                 stallLeader("ashlar-0", "data loop 0");
                 stallLeader("node-1", "control loop");
+                cutOffAFollower();
                 System.out.println(load.stop(TIMEOUT));
                 load.verifyAll(host);
             } catch (Exception | AssertionError failure) {
@@ -95,6 +97,28 @@ final class StalledNodeIT {
         assertThat(DIRECTORY.resolve("node" + node).resolve("node.log"))
                 .content()
                 .contains("stalled: " + component, "thread dump:", "StateMachineUpdater.run");
+    }
+
+    /** All threads of the node run, but the leader sends it nothing. */
+    private void cutOffAFollower() throws Exception {
+        int leader = cluster.api(1).status().path("leader").asInt();
+        int node = leader % DevCluster.NODES + 1;
+        NodeApi api = cluster.api(leader);
+        cluster.own(node, VOLUME);
+        Waiting.until(
+                "it leads groups", TIMEOUT, () -> api.node(node).path("primaries").asInt() > 0);
+        Path log = DIRECTORY.resolve("node" + node).resolve("node.log");
+        try (var _ = new SuspendedThread(cluster, leader, ".*->node" + node + "-.*Daemon")) {
+            commitAnEntry(api, "metadata view");
+            Waiting.until(
+                    "node " + node + " finds its view stale",
+                    TIMEOUT,
+                    () -> Files.readString(log).contains("stalled: metadata view"));
+            Waiting.until("node " + node + " has no role", TIMEOUT, () -> hasNoRole(api, node));
+            long operations = load.operations();
+            Waiting.until("the host writes", TIMEOUT, () -> load.operations() > operations + 200);
+        }
+        cluster.awaitHealthy();
     }
 
     /** An idle state machine cannot stall. The request may wait for the stalled node, and fail. */

@@ -1,0 +1,105 @@
+package io.ashlar.metadata.ratis;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Works around defects of a Ratis 3.3 leader that last until its term ends (ADR 1).
+ *
+ * <ul>
+ *   <li>A member that joined as a listener stays marked as bootstrapping, even after it is given a
+ *       vote. While it is down every other join fails, and any failed join stops the appenders of
+ *       all members so marked. This class clears the mark.
+ *   <li>An appender that has stopped is never replaced, so its follower gets no entries.
+ *   <li>An appender that has failed is replaced, but the commit index is still computed from its
+ *       predecessor's match index.
+ * </ul>
+ *
+ * <p>A new term repairs the last two, so the leader steps down. Used by the watchdog's thread.
+ */
+final class LeaderRepair {
+    /** Consecutive checks that must find a defect; a configuration change briefly resembles one. */
+    private static final int CHECKS_TO_STEP_DOWN = 10;
+
+    /** Ratis has no public way to clear the mark. */
+    private static final VarHandle CAUGHT_UP = caughtUpField();
+
+    private final RaftServer.Division division;
+    private final Appenders appenders;
+    private long committed = RaftLog.INVALID_LOG_INDEX;
+    private int failedChecks;
+
+    LeaderRepair(RaftServer.Division division, Appenders appenders) {
+        this.division = division;
+        this.appenders = appenders;
+    }
+
+    private static VarHandle caughtUpField() {
+        try {
+            Class<?> type = Class.forName("org.apache.ratis.server.impl.FollowerInfoImpl");
+            return MethodHandles.privateLookupIn(type, MethodHandles.lookup())
+                    .findVarHandle(type, "caughtUp", boolean.class);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("unsupported version of Ratis", e);
+        }
+    }
+
+    /** Returns the reason if the leader should step down now. */
+    Optional<String> check() {
+        Optional<String> defect = Optional.empty();
+        if (division.getInfo().isLeader()) {
+            Set<RaftPeerId> members =
+                    Peers.members(division.getRaftConf()).stream()
+                            .map(RaftPeer::getId)
+                            .collect(Collectors.toSet());
+            endBootstrapping(members);
+            defect = missingAppenders(members).or(this::stuckCommit);
+        } else {
+            appenders.forgetRestarts();
+        }
+        failedChecks = defect.isPresent() ? failedChecks + 1 : 0;
+        return defect.filter(_ -> failedChecks % CHECKS_TO_STEP_DOWN == 0);
+    }
+
+    private void endBootstrapping(Set<RaftPeerId> members) {
+        for (LogAppender appender : appenders.running()) {
+            if (members.contains(appender.getFollowerId())
+                    && appender.getLeaderState().isFollowerBootstrapping(appender.getFollower())) {
+                // Under this lock Ratis asserts that the mark does not change.
+                synchronized (division) {
+                    CAUGHT_UP.setVolatile(appender.getFollower(), true);
+                }
+            }
+        }
+    }
+
+    private Optional<String> missingAppenders(Set<RaftPeerId> members) {
+        List<RaftPeerId> served =
+                appenders.running().stream().map(LogAppender::getFollowerId).toList();
+        List<RaftPeerId> missing =
+                members.stream()
+                        .filter(id -> !id.equals(division.getId()) && !served.contains(id))
+                        .toList();
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it no longer replicates to " + missing);
+    }
+
+    private Optional<String> stuckCommit() {
+        RaftLog log = division.getRaftLog();
+        long before = committed;
+        committed = log.getLastCommittedIndex();
+        return appenders.hasRestarted() && committed == before && log.getFlushIndex() > committed
+                ? Optional.of("it commits nothing since an appender was restarted")
+                : Optional.empty();
+    }
+}

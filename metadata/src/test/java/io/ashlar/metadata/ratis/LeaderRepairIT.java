@@ -1,0 +1,99 @@
+package io.ashlar.metadata.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ashlar.metadata.LocalCluster;
+import io.ashlar.metadata.engine.EngineConfig;
+import io.ashlar.metadata.engine.EngineStatus.Role;
+import io.ashlar.metadata.engine.Voter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.ratis.server.leader.LogAppender;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Replication goes on after the leader's appenders have stopped or failed. */
+@Tag("cluster")
+class LeaderRepairIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+
+    @TempDir Path root;
+    private final List<RatisEngine> engines = new ArrayList<>();
+    private final Queue<String> halts = new ConcurrentLinkedQueue<>();
+
+    /** Starts three nodes, and returns the leader's appenders. */
+    private List<LogAppender> start(int voters) {
+        UUID cluster = UUID.randomUUID();
+        List<Voter> nodes = LocalCluster.voters(3);
+        for (Voter node : nodes) {
+            var config =
+                    new EngineConfig(
+                            node.node(),
+                            node.raftAddress(),
+                            cluster,
+                            root.resolve(node.node().toString()),
+                            nodes.subList(0, voters),
+                            engines.size() < voters,
+                            new UUID(1, 1),
+                            new EngineConfig.Timing(
+                                    Duration.ofSeconds(2), Duration.ofSeconds(3), 1000, 100),
+                            halts::add);
+            engines.add(RatisEngine.start(config, new RatisEngineIT.TextMachine()));
+        }
+        List<RatisEngine> listeners = engines.subList(voters, 3);
+        listeners.forEach(RatisEngine::follow);
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> listeners.stream().allMatch(e -> e.status().role() == Role.LISTENER));
+        assertAllApplyAnEntry();
+        return engines.stream()
+                .flatMap(engine -> engine.run().appenders().running().stream())
+                .toList();
+    }
+
+    private void assertAllApplyAnEntry() {
+        RatisEngine first = engines.getFirst();
+        await("a commit")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    first.propose("x".getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(3))
+                            .join();
+                    first.readBarrier(Duration.ofSeconds(3)).join();
+                });
+        long index = first.status().appliedIndex();
+        await("all nodes apply it")
+                .atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> engines.stream().allMatch(e -> e.status().appliedIndex() >= index));
+        assertThat(halts).isEmpty();
+    }
+
+    @AfterEach
+    void stop() {
+        engines.forEach(RatisEngine::close);
+    }
+
+    @Test
+    void theOnlyVoterReplacesAStoppedAppender() {
+        start(1).getFirst().stopAsync().join();
+        assertAllApplyAnEntry();
+    }
+
+    @Test
+    void aLeaderCommitsAgainAfterItsAppendersWereRestarted() {
+        List<LogAppender> appenders = start(3);
+        assertThat(appenders).hasSize(2);
+        appenders.forEach(appender -> appender.getLeaderState().restart(appender));
+        assertAllApplyAnEntry();
+    }
+}
