@@ -213,6 +213,7 @@ public final class ClusterSchemas {
      * @param explicitAlua whether hosts may move volumes, too
      * @param trashSeconds how long volumes that are deleted from now on can be restored; 0 for not
      *     at all
+     * @param voters how many nodes vote in Raft; 0 for three, or as many as vote already
      */
     public record Settings(
             @Nullable Long awaySeconds,
@@ -221,7 +222,8 @@ public final class ClusterSchemas {
             @Nullable Long copyBytesPerSecondMin,
             @Nullable Long copyBytesPerSecondMax,
             @Nullable Boolean explicitAlua,
-            @Nullable Long trashSeconds) {}
+            @Nullable Long trashSeconds,
+            @Nullable Integer voters) {}
 
     /**
      * How a node's devices fill, for the others.

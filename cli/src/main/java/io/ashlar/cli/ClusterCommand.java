@@ -77,14 +77,23 @@ final class ClusterCommand {
                                             + " example 12h or 7d; 0s deletes them immediately."
                                             + " Volumes already in the trash keep their retention"
                                             + " time.")
-                    @Nullable String trash) {
+                    @Nullable String trash,
+            @Option(
+                            names = "--voters",
+                            paramLabel = "1|3|5|7|auto",
+                            description =
+                                    "How many nodes vote in Raft. Three tolerate the loss of one,"
+                                            + " and five of two. 'auto' keeps three, or as many as"
+                                            + " vote already.")
+                    @Nullable String voters) {
         if (away == null
                 && moves == null
                 && rebalance == null
                 && copyMin == null
                 && copyMax == null
                 && explicitAlua == null
-                && trash == null) {
+                && trash == null
+                && voters == null) {
             throw connection.usage("name a setting to change; 'ashlar cluster show' lists them");
         }
         JsonNode json =
@@ -100,8 +109,16 @@ final class ClusterCommand {
                                         bytes(connection, copyMin),
                                         bytes(connection, copyMax),
                                         explicitAlua,
-                                        trash == null ? null : seconds(connection, trash)));
+                                        trash == null ? null : seconds(connection, trash),
+                                        voters == null ? null : voters(connection, voters)));
         connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
+    }
+
+    private static int voters(Connection connection, String text) {
+        if (!text.matches("[1357]|auto")) {
+            throw connection.usage("--voters is 1, 3, 5, 7 or 'auto', not '" + text + "'");
+        }
+        return text.equals("auto") ? 0 : Integer.parseInt(text);
     }
 
     static long seconds(Connection connection, String text) {
@@ -148,7 +165,11 @@ final class ClusterCommand {
                 + (settings.trashSeconds() == null || settings.trashSeconds() == 0
                         ? "none: deleted volumes are gone at once\n"
                         : TimeSpan.format(settings.trashSeconds())
-                                + " in which deleted volumes can be restored\n");
+                                + " in which deleted volumes can be restored\n")
+                + "voters          "
+                + (settings.voters() == null || settings.voters() == 0
+                        ? "auto: three, or as many as vote already\n"
+                        : settings.voters() + " nodes vote in Raft\n");
     }
 
     private static String rate(@Nullable Long bytes) {

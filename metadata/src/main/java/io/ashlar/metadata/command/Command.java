@@ -60,6 +60,13 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Sets how many nodes vote in Raft. The leader then changes the voters one at a time.
+     *
+     * @param count 1, 3, 5 or 7, and at most the number of nodes; 0 to unset it
+     */
+    record SetVoters(int count) implements Version2 {}
+
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}
 

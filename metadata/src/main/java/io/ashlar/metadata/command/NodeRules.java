@@ -4,6 +4,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.Limits;
@@ -215,6 +216,24 @@ final class NodeRules {
         NodeRecord.Settings settings =
                 new NodeRecord.Settings(weight, domain, node.settings().heir());
         return step.applied(step.state().withNode(node.with(node.adminState(), settings)));
+    }
+
+    static Result setVoters(Step step, Command.SetVoters command) {
+        ControlState state = step.state();
+        int count = command.count();
+        if (!Administration.isVoterCount(count)) {
+            return step.rejected(
+                    Reason.INVALID, count + " is not a number of voters; use 1, 3, 5 or 7");
+        }
+        if (count > state.nodes().size()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    count
+                            + " voters need as many nodes, and there are "
+                            + state.nodes().size()
+                            + "; add nodes first");
+        }
+        return step.applied(state.withAdministration(state.administration().withVoters(count)));
     }
 
     private static String noDomain(String label) {

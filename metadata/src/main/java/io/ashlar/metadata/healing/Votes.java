@@ -2,6 +2,7 @@ package io.ashlar.metadata.healing;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.engine.Voter;
+import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.NodeRecord;
@@ -16,9 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who votes in the control plane: at least {@link #WANTED} nodes if there are so many, in
- * different failure domains if possible, and none that is away, rebuilt or draining. Pure; the
- * engine applies each change by compare-and-set, so this class takes no part in safety.
+ * Decides who votes in the control plane: as many nodes as the administrator has set, or else at
+ * least {@link #WANTED} if there are so many; in different failure domains if possible; and none
+ * that is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set, so
+ * this class takes no part in safety.
  *
  * <p>A step adds, removes or replaces one voter, and never leaves a configuration whose majority is
  * not running: Ratis could neither commit nor undo it.
@@ -51,13 +53,19 @@ public final class Votes {
             ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
         List<NodeRecord> heirs = heirs(state, voters, absent.silent());
         List<NodeId> leaving = leaving(state, voters, leader, absent);
+        int wanted = wanted(state, voters);
+        if (voters.size() > wanted) {
+            return removeFirst(
+                    dispensable(state, voters, leader, leaving, absent.silent()),
+                    voters,
+                    leader,
+                    leaving,
+                    absent.silent());
+        }
         if (heirs.isEmpty()) {
-            return leaving.stream()
-                    .filter(node -> goesWithoutHeir(state, node))
-                    .filter(node -> hasMajority(others(voters, node), absent.silent()))
-                    .findFirst()
-                    .map(node -> remove(voters, node, leader, leaving, absent.silent()))
-                    .orElse(new Step.Keep());
+            List<NodeId> drained =
+                    leaving.stream().filter(node -> goesWithoutHeir(state, node)).toList();
+            return removeFirst(drained, voters, leader, leaving, absent.silent());
         }
         if (!leaving.isEmpty()) {
             NodeId gone = leaving.getFirst();
@@ -75,8 +83,7 @@ public final class Votes {
                     : new Step.Change(with(others(voters, gone), heir));
         }
         // An even number is left where a voter has given up its vote in order to rejoin.
-        if (voters.size() % 2 == 0
-                || (voters.size() < WANTED && voters.size() + heirs.size() >= WANTED)) {
+        if (voters.size() < wanted && (voters.size() % 2 == 0 || heirs.size() >= 2)) {
             return new Step.Change(with(voters, best(state, voters, heirs)));
         }
         return spread(state, voters, heirs, leader);
@@ -117,6 +124,30 @@ public final class Votes {
                         Comparator.comparing((NodeId node) -> !absent.silent().contains(node))
                                 .thenComparing(node -> namedHeir(state, node).isEmpty())
                                 .thenComparing(leader::equals))
+                .toList();
+    }
+
+    private static int wanted(ControlState state, List<Voter> voters) {
+        int set = state.administration().voters();
+        int odd = voters.size() % 2 == 0 ? voters.size() + 1 : voters.size();
+        return set == Administration.VOTERS_AUTO ? Math.max(WANTED, odd) : set;
+    }
+
+    /** All voters, in the order in which they are removed when there are too many. */
+    private static List<NodeId> dispensable(
+            ControlState state,
+            List<Voter> voters,
+            NodeId leader,
+            List<NodeId> leaving,
+            Set<NodeId> silent) {
+        return voters.stream()
+                .map(Voter::node)
+                .sorted(
+                        Comparator.comparing((NodeId node) -> !leaving.contains(node))
+                                .thenComparing(node -> !silent.contains(node))
+                                .thenComparing(leader::equals)
+                                .thenComparing(node -> -domains(state, others(voters, node)).size())
+                                .thenComparing(Comparator.reverseOrder()))
                 .toList();
     }
 
@@ -182,15 +213,22 @@ public final class Votes {
         return new Step.Keep();
     }
 
-    private static Step remove(
+    /** Removes the first candidate without which a majority still runs. */
+    private static Step removeFirst(
+            List<NodeId> candidates,
             List<Voter> voters,
-            NodeId gone,
             NodeId leader,
             List<NodeId> leaving,
             Set<NodeId> silent) {
-        return gone.equals(leader)
-                ? handOver(voters, leader, leaving, silent)
-                : new Step.Change(others(voters, gone));
+        for (NodeId node : candidates) {
+            List<Voter> others = others(voters, node);
+            if (hasMajority(others, silent)) {
+                return node.equals(leader)
+                        ? handOver(voters, leader, leaving, silent)
+                        : new Step.Change(others);
+            }
+        }
+        return new Step.Keep();
     }
 
     /** Prefers a voter that stays. */

@@ -15,11 +15,18 @@ import java.util.TreeMap;
  * @param audit the newest entries of the audit log, in order
  * @param requests those with a key, by it
  * @param mutes of health conditions, some of which may have expired
+ * @param voters how many nodes should vote in Raft, or {@link #VOTERS_AUTO}
  */
 public record Administration(
-        List<AuditEntry> audit, SortedMap<String, DoneRequest> requests, List<HealthMute> mutes) {
+        List<AuditEntry> audit,
+        SortedMap<String, DoneRequest> requests,
+        List<HealthMute> mutes,
+        int voters) {
+    /** No number of voters is set: three, or as many as there are. */
+    public static final int VOTERS_AUTO = 0;
+
     public static final Administration EMPTY =
-            new Administration(List.of(), Collections.emptySortedMap(), List.of());
+            new Administration(List.of(), Collections.emptySortedMap(), List.of(), VOTERS_AUTO);
 
     public Administration {
         audit = List.copyOf(audit);
@@ -28,14 +35,23 @@ public record Administration(
     }
 
     public Administration withMutes(List<HealthMute> newMutes) {
-        return new Administration(audit, requests, newMutes);
+        return new Administration(audit, requests, newMutes, voters);
+    }
+
+    public Administration withVoters(int count) {
+        return new Administration(audit, requests, mutes, count);
+    }
+
+    /** An even number tolerates no more failures than the odd one below it. */
+    public static boolean isVoterCount(int count) {
+        return count == VOTERS_AUTO || (count > 0 && count <= 7 && count % 2 == 1);
     }
 
     public Administration with(AuditEntry entry) {
         List<AuditEntry> more = new ArrayList<>(audit);
         more.add(entry);
         int excess = Math.max(0, more.size() - Limits.AUDIT_ENTRIES_MAX);
-        return new Administration(more.subList(excess, more.size()), requests, mutes);
+        return new Administration(more.subList(excess, more.size()), requests, mutes, voters);
     }
 
     public Administration with(String key, DoneRequest request) {
@@ -50,6 +66,6 @@ public record Administration(
                                     .thenComparing(Map.Entry::getKey))
                     .ifPresent(oldest -> more.remove(oldest.getKey()));
         }
-        return new Administration(audit, more, mutes);
+        return new Administration(audit, more, mutes, voters);
     }
 }

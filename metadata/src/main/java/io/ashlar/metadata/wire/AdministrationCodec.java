@@ -135,6 +135,6 @@ final class AdministrationCodec {
                 throw new WireFormatException("request " + key + " is there twice");
             }
         }
-        return new Administration(audit, requests, List.of());
+        return new Administration(audit, requests, List.of(), Administration.VOTERS_AUTO);
     }
 }

@@ -28,6 +28,7 @@ final class ProtoCommandCodec {
                             .setCreatorHash(creatorHash);
             case Command.RevokeTokenTree(var name, var spared) ->
                     message.getRevokeTokenTreeBuilder().setName(name).setSpared(spared);
+            case Command.SetVoters(int count) -> message.getSetVotersBuilder().setCount(count);
         }
         return message.build();
     }
@@ -40,6 +41,7 @@ final class ProtoCommandCodec {
                     new Command.RevokeTokenTree(
                             message.getRevokeTokenTree().getName(),
                             message.getRevokeTokenTree().getSpared());
+            case SET_VOTERS -> new Command.SetVoters(message.getSetVoters().getCount());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

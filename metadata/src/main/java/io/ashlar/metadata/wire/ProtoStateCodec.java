@@ -2,6 +2,7 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.Access;
+import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.proto.Proto;
@@ -29,6 +30,7 @@ final class ProtoStateCodec {
                         .setCreator(token.creator());
             }
         }
+        message.setVoters(state.administration().voters());
         return message.build();
     }
 
@@ -36,6 +38,10 @@ final class ProtoStateCodec {
     static ControlState read(ByteBuf in, ControlState state) {
         Proto.State message = ProtoFields.read(in, Proto.State.parser());
         state = state.withAccess(withCreators(state.access(), message.getTokenCreatorsList()));
+        if (!Administration.isVoterCount(message.getVoters())) {
+            throw new WireFormatException(message.getVoters() + " voters");
+        }
+        state = state.withAdministration(state.administration().withVoters(message.getVoters()));
         return state;
     }
 

@@ -159,4 +159,32 @@ class VoteMovesTest {
         assertThat(Votes.without(cluster.state(), voters, new NodeId(3), Set.of(new NodeId(2))))
                 .isEmpty();
     }
+
+    @Test
+    void theVotersFollowTheNumberThatIsSet() {
+        found(7, 3);
+        cluster.applied(new Command.SetVoters(7));
+        assertThat(settle()).hasSize(7);
+        silent.add(new NodeId(2));
+        cluster.applied(new Command.SetVoters(3));
+        assertThat(settle()).containsExactly(1, 3, 4);
+        cluster.applied(new Command.SetVoters(1));
+        assertThat(settle()).containsExactly(1);
+        set(AdminState.DRAINING, 1);
+        assertThat(settle()).containsExactly(3);
+        cluster.applied(new Command.SetVoters(0));
+        assertThat(settle()).containsExactly(3, 4, 5);
+    }
+
+    @Test
+    void theNumberThatIsSetOutlastsADrain() {
+        found(5, 5);
+        cluster.applied(new Command.SetVoters(5));
+        set(AdminState.DRAINING, 4, 5);
+        assertThat(settle()).containsExactly(1, 2, 3);
+        set(AdminState.ACTIVE, 4);
+        assertThat(settle()).containsExactly(1, 2, 3);
+        set(AdminState.ACTIVE, 5);
+        assertThat(settle()).hasSize(5);
+    }
 }

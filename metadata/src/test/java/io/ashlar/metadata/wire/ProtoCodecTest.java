@@ -31,7 +31,8 @@ class ProtoCodecTest {
                     new Command.IssueToken(
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
                             "a".repeat(64)),
-                    new Command.RevokeTokenTree("alice", "bob"));
+                    new Command.RevokeTokenTree("alice", "bob"),
+                    new Command.SetVoters(5));
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();

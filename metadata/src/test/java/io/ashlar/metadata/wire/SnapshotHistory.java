@@ -457,6 +457,7 @@ final class SnapshotHistory {
     private static Snapshot withProtobufSection(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(2));
+        state = state.withAdministration(state.administration().withVoters(3));
         var token = new ApiToken("child", Role.VIEWER, "d".repeat(64), 1500, 0, "ci");
         return after(
                 new Snapshot(state, snapshot.sessions()),

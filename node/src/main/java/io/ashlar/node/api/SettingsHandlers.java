@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.state.ControlState;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -15,12 +16,13 @@ final class SettingsHandlers {
     }
 
     ClusterSchemas.Settings show() {
-        return view(control.current().settings());
+        return view(control.current());
     }
 
     /** Changes those that are given. */
     ClusterSchemas.Settings change(ClusterSchemas.Settings request) {
-        ClusterSettings present = control.current().settings();
+        ControlState state = control.current();
+        ClusterSettings present = state.settings();
         Long away = request.awaySeconds();
         if (away != null && (away < 0 || away > ClusterSettings.AWAY_MAX.toSeconds())) {
             throw ApiException.invalid(
@@ -51,11 +53,19 @@ final class SettingsHandlers {
             throw ApiException.invalid(
                     problem.substring(0, semicolon), problem.substring(semicolon + 2));
         }
-        control.submit(new Command.ChangeSettings(present, wanted));
-        return view(control.newest().settings());
+        int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
+        boolean setsVoters = voters != state.administration().voters();
+        if (setsVoters) {
+            control.submit(new Command.SetVoters(voters));
+        }
+        if (!setsVoters || !wanted.equals(present)) {
+            control.submit(new Command.ChangeSettings(present, wanted));
+        }
+        return view(control.newest());
     }
 
-    private static ClusterSchemas.Settings view(ClusterSettings settings) {
+    private static ClusterSchemas.Settings view(ControlState state) {
+        ClusterSettings settings = state.settings();
         return new ClusterSchemas.Settings(
                 settings.away().toSeconds(),
                 settings.movesPerNodeMax(),
@@ -63,6 +73,7 @@ final class SettingsHandlers {
                 settings.copyBytesPerSecondMin(),
                 settings.copyBytesPerSecondMax(),
                 settings.explicitAlua(),
-                settings.trash().toSeconds());
+                settings.trash().toSeconds(),
+                state.administration().voters());
     }
 }

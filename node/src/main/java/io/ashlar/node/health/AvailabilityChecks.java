@@ -44,7 +44,8 @@ final class AvailabilityChecks {
                     HealthCode.QUORUM_AT_RISK.about(
                             Subjects.CLUSTER,
                             message,
-                            "stop no voter; three voters need three nodes that are up and active"));
+                            "stop no voter; a spare needs three nodes that are up and active, and"
+                                    + " 'ashlar cluster set --voters' above 1"));
         }
         for (int node : quorum.missing()) {
             raise.accept(

@@ -2239,6 +2239,7 @@ components:
         copyBytesPerSecondMax: {type: [integer, 'null'], format: int64}
         explicitAlua: {type: [boolean, 'null'], description: Whether hosts may also move volumes}
         trashSeconds: {type: [integer, 'null'], format: int64, description: How long volumes deleted from now on can be restored; 0 disables the trash}
+        voters: {type: [integer, 'null'], description: 'How many nodes vote in Raft: 1, 3, 5 or 7; 0 for three, or as many as vote already. A change needs format version 2'}
     Pool:
       type: object
       required: [id, name, placementGroups, replicas, inSyncMin, compression, volumes]

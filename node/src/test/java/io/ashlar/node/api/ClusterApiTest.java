@@ -262,4 +262,27 @@ class ClusterApiTest extends ApiFixture {
         assertThat(loss.problems().getFirst()).contains("3 replicas, and 2 failure domains");
         failure(query("GET", "/v1/capacity", "lose=9", ""), 404);
     }
+
+    @Test
+    void theNumberOfVotersIsOddAndFitsTheCluster() {
+        assertThat(get("/v1/settings", ClusterSchemas.Settings.class).voters()).isZero();
+        for (int refused : new int[] {-1, 2, 5, 9}) {
+            failure(send("PATCH", "/v1/settings", "{\"voters\": " + refused + "}"), 400);
+        }
+        send("PATCH", "/v1/settings", "{\"voters\": 3, \"awaySeconds\": 90}", "a-key");
+        send("PATCH", "/v1/settings", "{\"rebalance\": false}");
+        assertThat(get("/v1/settings", ClusterSchemas.Settings.class))
+                .returns(3, ClusterSchemas.Settings::voters)
+                .returns(90L, ClusterSchemas.Settings::awaySeconds);
+    }
+
+    @Test
+    void theNumberOfVotersWaitsForTheUpgradeToBeFinalized() {
+        metadata.replaceState(
+                metadata.state().withVersions(metadata.state().versions().withActive(1)));
+        assertThat(failure(send("PATCH", "/v1/settings", "{\"voters\": 3}"), 409).remedy())
+                .contains("finalize");
+        assertThat(send("PATCH", "/v1/settings", "{\"voters\": 0, \"awaySeconds\": 90}").status())
+                .isEqualTo(200);
+    }
 }
