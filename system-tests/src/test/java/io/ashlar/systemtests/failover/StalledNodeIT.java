@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** A node with one stuck thread is reported, loses its roles, and recovers with the thread. */
+/** A node with a stuck thread or a stale view is reported, loses its roles, and recovers. */
 @Order(78)
 @Tag("cluster")
 final class StalledNodeIT {
@@ -57,10 +57,10 @@ final class StalledNodeIT {
                             3)) {
                 load.fill(host);
                 load.start(host);
+                cutOffAFollower();
                 stallLeader(".*StateMachineUpdater", "metadata state machine");
                 stallLeader("ashlar-0", "data loop 0");
                 stallLeader("node-1", "control loop");
-                cutOffAFollower();
                 System.out.println(load.stop(TIMEOUT));
                 load.verifyAll(host);
             } catch (Exception | AssertionError failure) {
@@ -119,6 +119,10 @@ final class StalledNodeIT {
             Waiting.until("the host writes", TIMEOUT, () -> load.operations() > operations + 200);
         }
         cluster.awaitHealthy();
+        Waiting.until(
+                "it leads groups again",
+                TIMEOUT,
+                () -> api.node(node).path("primaries").asInt() > 0);
     }
 
     /** An idle state machine cannot stall. The request may wait for the stalled node, and fail. */
