@@ -3,12 +3,12 @@ package io.ashlar.replication;
 import java.util.BitSet;
 
 /**
- * Where a chunk of a snapshot may differ from what it is compared with. Blocks that are in neither
- * set are the same.
+ * The blocks in which a chunk of a snapshot may differ from the base of a diff. Blocks in neither
+ * set are unchanged.
  *
  * @param index of the chunk
- * @param data blocks that have other data; zeros, too, if somebody wrote or discarded them
- * @param zeros blocks that read as zeros, and had data
+ * @param data blocks with other data, including zeros that were written or discarded
+ * @param zeros blocks that had data, and now read as zeros
  */
 public record ChunkChanges(long index, BitSet data, BitSet zeros) {
     public boolean isEmpty() {

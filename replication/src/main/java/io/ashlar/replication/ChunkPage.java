@@ -53,7 +53,7 @@ public record ChunkPage(List<ChunkChanges> chunks, long next) {
     }
 
     /**
-     * @throws WireFormatException for what {@link #encode} did not make
+     * @throws WireFormatException if the payload is malformed
      */
     public static ChunkPage decode(Payload payload) {
         ByteBuffer in = ByteBuffer.wrap(payload.array(), payload.offset(), payload.length());

@@ -3,14 +3,14 @@ package io.ashlar.replication;
 import io.ashlar.common.PgId;
 
 /**
- * A placement group as this node sees it.
+ * The local state of a placement group.
  *
- * @param role what this process is for it
+ * @param role of this process
  * @param epoch of its configuration
  * @param lastSequence of this node's log
- * @param committed all up to here is committed, as far as this node knows
- * @param learners how many this node teaches
- * @param learnBytesLeft what they still lack, roughly
+ * @param committed the commit point known to this node
+ * @param learners how many learners are catching up from this node
+ * @param learnBytesLeft an estimate of the bytes that they still need
  */
 public record GroupStatus(
         PgId pg,
@@ -20,17 +20,16 @@ public record GroupStatus(
         long committed,
         int learners,
         long learnBytesLeft) {
-    /** What a process is for a group. */
     public enum Role {
-        /** Serves. */
+        /** Serving requests. */
         PRIMARY,
-        /** Was made primary and makes all members equal before it serves. */
+        /** The new primary, making all members identical before it serves. */
         RECONCILING,
-        /** Is an in-sync member. */
+        /** An in-sync member other than the primary. */
         BACKUP,
-        /** Is being taught. */
+        /** Catching up. */
         LEARNER,
-        /** Is none of these. */
+        /** Neither a member nor a learner. */
         OUTSIDE
     }
 }

@@ -3,7 +3,7 @@ package io.ashlar.replication;
 import io.ashlar.common.ProcessId;
 import io.netty.buffer.ByteBuf;
 
-/** The messages of one protocol: a range of types, their decoder, and where they go. */
+/** The messages of one protocol: a range of type codes, their decoder and their receiver. */
 public interface MessageFamily {
     /** First type of the range. */
     int firstType();
@@ -14,27 +14,25 @@ public interface MessageFamily {
     /**
      * Decodes a body. The buffer holds exactly the body.
      *
-     * @throws io.ashlar.common.WireFormatException if it is not one; the stream is then closed
+     * @throws io.ashlar.common.WireFormatException if it is malformed; the stream is then closed
      */
     PeerMessage decode(int type, ByteBuf body);
 
     /**
-     * Takes a message, and hands it to the shard that it is for; it must not block. Messages of one
-     * peer come by one thread, in the order of the stream, those of this process itself by whoever
-     * sends them.
+     * Dispatches a message to its shard; must not block. A peer's messages arrive on one thread, in
+     * stream order. Messages from this process arrive on the sender's thread.
      */
     void receive(ProcessId from, PeerMessage message);
 
     /**
-     * A new outgoing stream to a process stands, or the one from it is new. Whatever was sent
-     * before and has not been answered may be lost, or its answer. Called by the thread that brings
-     * the peer's messages.
+     * A stream to or from the peer was established. Earlier unanswered requests, or their replies,
+     * may have been lost. Called on the thread that delivers the peer's messages.
      */
     void connected(ProcessId peer);
 
     /**
-     * The outgoing stream to a process broke, or the one from it did, and with it perhaps what was
-     * sent by it. Called once for each {@link #connected}, by the same thread.
+     * A stream to or from the peer broke, and messages may have been lost. Called once for each
+     * {@link #connected}, on the same thread.
      */
     void disconnected(ProcessId peer);
 }

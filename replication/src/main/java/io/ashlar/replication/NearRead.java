@@ -6,8 +6,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read for which the backup on the owner's own node is asked before the primary. Given up by the
- * owner's shard; the backup answers on its own.
+ * A read that tries the backup on the owner's node before the primary. It is cancelled on the
+ * owner's shard; the backup replies on the group's shard.
  */
 final class NearRead implements Shard.Cancellable {
     private final PgRequest.Read read;
@@ -18,8 +18,8 @@ final class NearRead implements Shard.Cancellable {
     private volatile Shard.@Nullable Cancellable passedOn;
 
     /**
-     * @param primaries answer what the backup does not
-     * @param shard where {@code done} is called
+     * @param primaries the fallback if the backup declines
+     * @param shard runs {@code done}
      */
     NearRead(PgRequest.Read read, BlockGroups primaries, Shard shard, Consumer<PgReply> done) {
         this.read = read;
@@ -28,7 +28,7 @@ final class NearRead implements Shard.Cancellable {
         this.done = done;
     }
 
-    /** What the backup says. */
+    /** Handles the backup's reply; empty if it declined. */
     void onAnswer(Optional<PgReply> reply) {
         if (isCancelled) {
             return;

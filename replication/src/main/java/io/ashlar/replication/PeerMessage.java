@@ -3,9 +3,11 @@ package io.ashlar.replication;
 import io.ashlar.common.FormatVersion;
 import io.netty.buffer.ByteBuf;
 
-/** A message between two nodes. Immutable: the simulation hands over the object itself. */
+/**
+ * A message between two nodes. Immutable: the simulation delivers the object without encoding it.
+ */
 public interface PeerMessage {
-    /** Its number on the wire; each {@link MessageFamily} owns a range. */
+    /** The type code on the wire; each {@link MessageFamily} owns a range. */
     int type();
 
     /**
@@ -21,8 +23,8 @@ public interface PeerMessage {
     void encode(ByteBuf out);
 
     /**
-     * How many bytes at the end of the body have checksums of their own, which their receiver
-     * compares before it uses them. The stream does not sum them once more.
+     * The number of bytes at the end of the body that carry their own checksums, which the receiver
+     * verifies. The frame checksum skips them.
      */
     default int selfCheckedBytes() {
         return 0;

@@ -5,10 +5,10 @@ import io.ashlar.common.ProcessId;
 import java.util.Collection;
 
 /**
- * Messages between the nodes of a cluster. Each pair of processes has, per lane and direction, one
- * numbered stream at a time: in order, nothing twice. When it breaks, an unknown tail of it is
- * lost, and the next one is answered only when all that came by the former was handed to its family
- * or dropped (docs/protocol.md, "Streams"). Safe for use by any thread.
+ * Messaging between the nodes of a cluster. Each pair of processes has one numbered stream per lane
+ * and direction, which delivers in order and without duplicates. When a stream breaks, an unknown
+ * suffix is lost. The next stream is accepted only after all messages of the previous one were
+ * delivered or dropped (docs/protocol.md, "Streams"). Thread-safe.
  */
 public interface PeerTransport {
     /** Largest body of a message, in bytes. */
@@ -16,7 +16,7 @@ public interface PeerTransport {
 
     /** Separate connections and loops, so that leases never wait behind data. */
     enum Lane {
-        /** Beacons and their answers, tickets, heartbeats. */
+        /** Heartbeats, their replies, and tickets. */
         LIVENESS,
         /** Everything else. */
         DATA
@@ -26,25 +26,22 @@ public interface PeerTransport {
     ProcessId self();
 
     /**
-     * Adds a family; only before the transport starts. {@code connected} and {@code disconnected}
-     * tell of one lane.
+     * Registers a family; call it before the transport starts. Its {@code connected} and {@code
+     * disconnected} callbacks refer to this lane.
      */
     void register(Lane lane, MessageFamily family);
 
     /**
-     * Sends a message to whatever process the lane's stream to the node leads to. A message to this
-     * node itself is handed to its family, perhaps before this returns; those of one thread in
-     * order.
+     * Sends a message to the process at the other end of the lane's current stream to a node. A
+     * message to this node is delivered directly, possibly before this returns, and in order per
+     * sending thread.
      *
-     * @return false if no stream stands, it is so far behind that it was broken, or the peer lacks
-     *     the message's {@link PeerMessage#wireVersion}; then nothing was sent
+     * @return false if nothing was sent: there is no stream, it was closed because its backlog is
+     *     too large, or the peer lacks the message's {@link PeerMessage#wireVersion}
      */
     boolean send(Lane lane, NodeId to, PeerMessage message);
 
-    /**
-     * The same to several nodes, made ready for the wire once. Those to which no stream stands are
-     * left out.
-     */
+    /** Sends a message to several nodes, encoding it once. Nodes without a stream are skipped. */
     default void sendToAll(Lane lane, Collection<NodeId> to, PeerMessage message) {
         to.forEach(node -> send(lane, node, message));
     }

@@ -3,17 +3,14 @@ package io.ashlar.replication;
 import io.ashlar.common.Payload;
 import io.ashlar.common.ProcessId;
 
-/**
- * A placement group's answer to an owner. Every one of them says that the request is decided and no
- * longer in flight.
- */
+/** A placement group's reply to an owner. After any reply the request is no longer in flight. */
 public sealed interface PgReply {
     /**
-     * Done.
+     * Success.
      *
-     * @param data of a read, what a COMPARE AND WRITE found that was not what it was compared with,
-     *     and the answer to a {@link PgRequest.ListChanges}; else empty
-     * @param checksums of that data: as in {@link PgRequest.Write}
+     * @param data the result of a read, the current contents after a failed COMPARE AND WRITE, or
+     *     the page for a {@link PgRequest.ListChanges}; otherwise empty
+     * @param checksums of that data, as in {@link PgRequest.Write}
      */
     record Done(Payload data, int[] checksums) implements PgReply {}
 
@@ -25,14 +22,12 @@ public sealed interface PgReply {
      */
     record Installed(ProcessId primary, long leadEpoch) implements PgReply {}
 
-    /**
-     * Refused: the primary knows a higher access epoch. It has not taken effect by this attempt.
-     */
+    /** Rejected, because the primary has seen a higher access epoch. This attempt had no effect. */
     record Fenced(long accessEpoch) implements PgReply {}
 
     /**
-     * The group takes no writes now (below its minimum in-sync count). It may or may not have taken
-     * effect.
+     * The group is below its minimum of in-sync replicas, and accepts no writes. The request may or
+     * may not have taken effect.
      */
     record Busy(String reason) implements PgReply {}
 
@@ -42,16 +37,10 @@ public sealed interface PgReply {
     /** A member is short of space; nothing was written. */
     record OutOfSpace() implements PgReply {}
 
-    /**
-     * What was to be written is not what its checksums say. Nothing was written; who has the data
-     * still may send it again.
-     */
+    /** The data does not match its checksums. Nothing was written; the sender may retry. */
     record Damaged(String reason) implements PgReply {}
 
-    /**
-     * The request makes no sense to the group: a bug, or a volume that is gone. Nothing was
-     * written.
-     */
+    /** The request is invalid, because of a bug or a deleted volume. Nothing was written. */
     record Refused(String reason) implements PgReply {}
 
     PgReply DONE = new Done(Payload.EMPTY, new int[0]);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the owner of a volume asks of a placement group. Each carries the owner's access epoch: a
- * primary refuses one lower than the highest that it knows (docs/protocol.md, "Access epochs").
+ * A request from a volume's owner to a placement group. It carries the owner's access epoch; the
+ * primary rejects an epoch below the highest that it has seen (docs/protocol.md, "Access epochs").
  */
 public sealed interface PgRequest {
     PgId pg();
@@ -38,8 +38,8 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Sets bits inside one chunk: what is there, OR the data, as one step. Done by the primary,
-     * while it holds the blocks; a copy that is executed twice changes nothing more (ADR 11).
+     * Atomically ORs the data into one chunk. The primary locks the blocks meanwhile. The operation
+     * is idempotent (ADR 11).
      *
      * @param offset byte offset in the chunk, a multiple of 512
      * @param data 512 bytes to 1 MiB
@@ -69,7 +69,7 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Reads inside one chunk as a snapshot shows it. It needs no owner: nothing of it changes.
+     * Reads within one chunk of a snapshot. Snapshots are immutable, so this needs no owner.
      *
      * @param chunk in the newest layer of the snapshot
      * @param offset as in {@link Read}
@@ -88,16 +88,16 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Asks in which blocks some chunks of a snapshot may differ from another one, or which it has.
-     * Nothing is read for it, so more may be told than is so, and never less. Answered with a
+     * Lists the blocks of a snapshot that are allocated, or that may differ from another snapshot.
+     * It uses only the index, so it may report too many blocks, but never too few. The reply is a
      * {@link ChunkPage}.
      *
-     * @param chunk the first one, in the newest layer of the snapshot; or in the volume's newest,
-     *     which makes sense if nobody writes to it
-     * @param count how many chunks: it, and those that follow it in this group. The page ends
-     *     earlier if more than {@link ChunkPage#CHUNKS_MAX} of them are allocated
-     * @param since the same chunk in the newest layer of the snapshot that it is compared with,
-     *     perhaps of another volume whose chunks lie alike; empty for all that is there
+     * @param chunk the first chunk, in the snapshot's newest layer; or in the volume's newest
+     *     layer, if the volume is not being written
+     * @param count the number of this group's chunks to cover. The page ends earlier if more than
+     *     {@link ChunkPage#CHUNKS_MAX} of them are allocated
+     * @param since the same chunk in the newest layer of the base snapshot, which may belong to
+     *     another volume with the same placement; empty to list all allocated blocks
      */
     record ListChanges(PgId pg, ChunkId chunk, int count, Optional<ChunkId> since)
             implements PgRequest {
@@ -113,11 +113,12 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Asks which blocks of some chunks only this snapshot shows, so that they go with it. Of the
-     * first layer nobody knows without reading which blocks it has, so there it tells all that it
-     * may have. Answered as {@link ListChanges}.
+     * Lists the blocks that only this snapshot references, which its deletion would free. The index
+     * does not record the blocks of the first layer individually, so the result is an upper bound
+     * there. The reply is a {@link ChunkPage}.
      *
-     * @param chunk as in {@link ListChanges}, of a snapshot; so is {@code count}
+     * @param chunk the first chunk, in the snapshot's newest layer; {@code count} is as in {@link
+     *     ListChanges}
      */
     record ListOwn(PgId pg, ChunkId chunk, int count) implements PgRequest {
         @Override
@@ -132,16 +133,16 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Writes one logical block if it holds what it is compared with; done by the primary, while it
-     * holds the block. A repetition of a command whose mark still stands is answered as the first
-     * was (ADR 9).
+     * Atomically writes one logical block if it has the expected contents. The primary locks the
+     * block meanwhile. A retry of a command whose compare mark still exists gets the original reply
+     * (ADR 9).
      *
-     * @param compared what the block must hold; 512 or 4096 bytes, inside one 4 KiB block
-     * @param data what it holds then, as long
-     * @param checksums CRC-32C of the one and of the other
-     * @param mark whose command it is; its place is the place of both
-     * @param answered earlier commands for this place whose answers the host had when it sent this
-     *     one, which is therefore no repetition of them; not of those whose marks are settled
+     * @param compared the expected contents; 512 or 4096 bytes, within one 4 KiB block
+     * @param data the new contents, of the same length
+     * @param checksums CRC-32C of {@code compared} and of {@code data}
+     * @param mark identifies the command and its byte range
+     * @param answered earlier commands on this range whose replies the host had received, so that
+     *     this command is not a retry of them; omits commands whose marks are settled
      */
     record CompareAndWrite(
             PgId pg,
@@ -159,7 +160,9 @@ public sealed interface PgRequest {
         }
     }
 
-    /** The host has the answer of that command: what it sends from here on is no repetition. */
+    /**
+     * The host has received the reply to that command, so its later commands are not retries of it.
+     */
     record Settle(PgId pg, long accessEpoch, ChunkId chunk, CompareMark mark) implements PgRequest {
         @Override
         public VolumeId volume() {
@@ -167,7 +170,7 @@ public sealed interface PgRequest {
         }
     }
 
-    /** Makes whole blocks read as zeros, and gives back the space that no snapshot needs. */
+    /** Makes whole blocks read as zeros, and frees the space that no snapshot needs. */
     record Trim(PgId pg, long accessEpoch, BlockRange range) implements PgRequest {
         @Override
         public VolumeId volume() {
@@ -176,14 +179,11 @@ public sealed interface PgRequest {
     }
 
     /**
-     * Installs an access epoch; answered when all that the primary accepted for the volume under a
-     * lower one is decided.
+     * Installs an access epoch. Completes when all of the volume's requests with a lower epoch have
+     * completed.
      */
     record Fence(PgId pg, VolumeId volume, long accessEpoch) implements PgRequest {}
 
-    /**
-     * Answered when all that the group has acknowledged, to whomever, is on stable storage at all
-     * members.
-     */
+    /** Completes when all writes that the group has acknowledged are fsynced on all members. */
     record Force(PgId pg, VolumeId volume, long accessEpoch) implements PgRequest {}
 }

@@ -5,160 +5,164 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The steps of docs/protocol.md, "Rules of placement groups", that the simulation can switch off,
- * to show that it would notice. All are on in every product. A new rule is one line here, one
- * question where it is kept, and one line in the simulation's list of mutants.
+ * Switches for the steps of docs/protocol.md, "Rules of placement groups". The simulation disables
+ * each to show that it detects the resulting bug. All are enabled in production. A new rule needs a
+ * constant here, one check where it is enforced, and a mutant.
  *
- * @param off the rules that are not kept
+ * @param off the disabled rules
  */
 public record PgRules(Set<Rule> off) {
-    /** What is kept, unless it is switched off. */
     public enum Rule {
-        /** A lease runs from when the answered beacon was sent (off: from the answer's receipt). */
+        /** A lease starts when the acknowledged heartbeat was sent, not when the reply arrived. */
         LEASE_FROM_SENT,
-        /** An answer counts only once the primary's view has reached the index that it names. */
+        /** A heartbeat reply counts only once the primary's view has reached the index in it. */
         LEASE_INDEX,
-        /** No beacon of a primary is answered while a petition against it is undecided. */
+        /** A backup answers no heartbeat of a primary while its takeover request is pending. */
         LEASE_WITHHELD,
-        /** Who says that it hears too few is not heard: it gets no lease, and others take over. */
+        /** A node that reports itself isolated gets no lease, and others take over from it. */
         DEAF_IS_SILENT,
-        /** Who hears too few takes nobody out, and asks for no lead. */
+        /** An isolated node removes no member and requests no takeover. */
         DEAF_JUDGES_NOBODY,
-        /** A backup waits out its grace. */
+        /** A backup waits for the grace period before it takes over. */
         GRACE,
-        /** A proposed configuration binds its proposer at once. */
+        /** A proposed configuration constrains its proposer immediately. */
         BIND_PROPOSAL,
-        /** A write is acknowledged when all members hold it. */
+        /** A write is acknowledged only when all members have it. */
         ALL_MEMBERS,
-        /** A member confirms what is on stable storage. */
+        /** A member acknowledges only entries that are fsynced. */
         CONFIRM_STABLE,
-        /** A flush is answered when all members have everything on stable storage. */
+        /** A flush completes only when all members have fsynced everything. */
         FLUSH_FORCES,
-        /** A member that is alone acknowledges nothing that is not on stable storage. */
+        /** A sole member acknowledges only writes that are fsynced. */
         LONE_FORCES,
-        /** Who may become the only member forces its log before it asks for that. */
+        /** A node fsyncs its log before a proposal that may make it the only member. */
         SHRINK_FORCES,
-        /** After a restart nobody leads whose log may lack its end, while another's may have it. */
+        /**
+         * After a restart, a node that may have lost its log's tail does not become primary while
+         * another may have it.
+         */
         RESTART_INTACT,
-        /** What lies beyond the volume, as the primary knows it, waits for its view. */
+        /** A request beyond the volume's size in the primary's view waits for a newer view. */
         GROWTH_SHOWN,
-        /** Members refuse an older epoch. */
+        /** Members reject an older epoch. */
         EPOCH_CHECK,
-        /** Answers of another incarnation do not count. */
+        /** Replies from another incarnation are ignored. */
         INCARNATION,
         /** A new primary collects promises and reconciles before it serves. */
         RECONCILE_FIRST,
-        /** A new primary writes again every range that a member's tail names. */
+        /** A new primary rewrites every range in a member's uncommitted tail. */
         RECONCILE_ENTRIES,
-        /** It does so in pieces that a message has room for. */
+        /** Reconcile splits ranges so that each entry fits in a message. */
         RECONCILE_PIECES,
-        /** A process is a member by the device that the configuration names, and by no other. */
+        /** A process is a member only with the device recorded in the configuration. */
         NAMED_DEVICE,
-        /** A member that lacks what is known to be committed is none. */
+        /** A member that lacks committed entries is removed. */
         HELD_COMMITTED,
-        /** What it writes then is committed like any write. */
+        /** Reconcile entries are committed like any write. */
         RECONCILE_STABLE,
         /** Lease and uncommitted writes are checked after the data was fetched. */
         READ_CHECK,
         /** Reads wait for uncommitted writes on their blocks. */
         READ_WAIT,
-        /** The range of a write that is being widened to whole blocks is held meanwhile. */
+        /** A partial-block write locks its range during the read-modify-write. */
         WIDEN_HELD,
-        /** A block is held from its comparison until what was written for it is an entry. */
+        /** COMPARE AND WRITE locks its block from the comparison until its entry is appended. */
         COMPARE_HELD,
-        /** Blocks are held from when ORWRITE reads them until what it made of them is an entry. */
+        /** ORWRITE locks its blocks from the read until its entry is appended. */
         OR_HELD,
-        /** Marks of COMPARE AND WRITE are found in the log by a new primary. */
+        /** A new primary recovers compare marks from the log. */
         COMPARE_MARKS_LOGGED,
-        /** A mark is that of one host. */
+        /** A compare mark matches only commands of the same host. */
         COMPARE_HOST,
-        /** A command of the same origin is no repetition. */
+        /** A command with the same origin as a mark is not a retry. */
         COMPARE_ORIGIN,
-        /** A command is no repetition of one whose answer it says that its host had. */
+        /** A command is not a retry of one that it lists as answered. */
         COMPARE_ANSWERED,
-        /** A mark is gone once its host has the answer. */
+        /** A compare mark is removed once its host has the reply. */
         COMPARE_SETTLED,
-        /** A trim hides what lies below for a snapshot. */
+        /** A trim masks the blocks that lower layers keep for a snapshot. */
         TRIM_HIDES,
-        /** What some snapshot, volume or clone shows is not trimmed. */
+        /** Reclaim keeps every block that a snapshot, volume or clone references. */
         RECLAIM_UNSEEN,
-        /** It is trimmed when the reads have ended that were under way and may look for it. */
+        /** Reclaim waits for in-flight reads that may need the block. */
         RECLAIM_AFTER_READS,
-        /** What shows through a volume is its own before it lets go of what it rests on. */
+        /** Flattening copies all inherited blocks before the volume drops its parent. */
         FLATTEN_COPIES,
-        /** It lets go when its own blocks, which needed no copy, are committed. */
+        /** Flattening ends only when the writes that made copies unnecessary are committed. */
         FLATTEN_COMMITTED,
-        /** What it copies is what its newest layer shows, and goes to no layer before that. */
+        /** Flattening reads as of the newest layer, and writes to no older one. */
         FLATTEN_NEWEST,
-        /** A request is executed under the lead that it was sent to, not by a later one. */
+        /** A request is executed only in the primary term that it was sent to. */
         REQUEST_LEAD,
-        /** A repair is an entry like any write. */
+        /** A repair is a log entry like any write. */
         REPAIR_ENTRY,
-        /** Primaries refuse a lower access epoch. */
+        /** Primaries reject a lower access epoch. */
         ACCESS_EPOCH,
-        /** An access epoch is confirmed when all that was taken under lower ones is decided. */
+        /** An access epoch is confirmed only when all requests of lower epochs have completed. */
         ACCESS_DRAIN,
         /** A learner's tail is matched by (epoch, sequence). */
         MATCH_TAIL,
-        /** What a learner still lacks stays noted on its disk. */
+        /** A learner's missing ranges stay recorded on its disk. */
         KEEP_DIRTY,
         /**
-         * A learner that is compared with gets what was uncommitted when it began, too: the primary
-         * may not have it on its own disk yet, where chunks are listed and compared.
+         * A catch-up by digest comparison also copies the entries that were uncommitted at its
+         * start. The primary may not have stored them yet, and digests are computed from its disk.
          */
         COPY_UNCOMMITTED,
-        /** Copies travel at their place in the stream of writes. */
+        /** Catch-up copies are sent in order with the stream of writes. */
         COPY_IN_ORDER,
-        /** A learner is promoted when it is level. */
+        /** A learner is promoted only when it has caught up. */
         PROMOTE_LEVEL,
-        /** A learner is level when all is on its stable storage. */
+        /** A learner has caught up only when all its data is fsynced. */
         PROMOTE_STABLE,
-        /** A member is promoted with the device on which it learned. */
+        /** A learner is promoted with the device on which it caught up. */
         PROMOTE_DEVICE,
-        /** A block that no member has intact stays marked as lost at whoever learns it. */
+        /** A block that no member has intact is marked as lost on learners too. */
         KEEP_LOST,
         /**
-         * Copies are compared at one point of the log: while the range stands still, and all of it
-         * is committed.
+         * A scrub compares replicas at one point of the log: with the range locked and fully
+         * committed.
          */
         SCRUB_POINT,
-        /** A range stands still from its comparison until its repair is an entry. */
-        REPAIR_HELD,
-        /** Who is no member by its own view gives nobody its blocks. */
-        MEMBER_ANSWERS,
-        /** A primary that gives its lead up reads and acknowledges nothing more. */
-        RESIGN_CLOSES,
-        /** A node puts a group on a device once its view shows its own registration. */
-        PLACE_REGISTERED,
-        /** Only who still has the device of the last configuration leads after a restart. */
-        RESTART_DEVICE,
-        /** Only a member of the last configuration leads after a restart. */
-        RESTART_LAST,
-        /** A primary gives up its lease before it asks to hand over. */
-        YIELD_LEASE,
-        /** A learner becomes a member only under the targets under which it began. */
-        LEARN_TARGETS,
-        /** The right to read that a backup has borrowed ends within its primary's lease. */
-        LOAN_IN_LEASE,
-        /** It counts from when it was asked for (off: from the answer's receipt). */
-        LOAN_FROM_ASKED,
-        /** Nothing is committed while one who was taken out may still read. */
-        LOAN_OUTLIVED,
-        /** A new lead reckons with loans of former ones. */
-        LOAN_INHERITED,
-        /** An access epoch is confirmed when all loans are back. */
-        LOAN_RECALLED,
-        /** Only who knows of all access epochs that were confirmed gets one. */
-        LOAN_VIEW,
         /**
-         * A backup answers no read of blocks with an entry that it does not know to be committed.
+         * A scrub keeps the range locked from the comparison until the repair entry is appended.
          */
+        REPAIR_HELD,
+        /** A node that is not a member in its own view serves no blocks to peers. */
+        MEMBER_ANSWERS,
+        /** A primary that resigns serves no more reads and acknowledges no more writes. */
+        RESIGN_CLOSES,
+        /** A node assigns a group to a device only once its view includes its own registration. */
+        PLACE_REGISTERED,
+        /**
+         * After a restart, a node becomes primary only with the device of the last configuration.
+         */
+        RESTART_DEVICE,
+        /** After a restart, only a member of the last configuration becomes primary. */
+        RESTART_LAST,
+        /** A primary releases its lease before it proposes a hand-over. */
+        YIELD_LEASE,
+        /** A learner is promoted only if the targets are unchanged since it started. */
+        LEARN_TARGETS,
+        /** A backup's read lease expires before its primary's lease. */
+        LOAN_IN_LEASE,
+        /** A read lease starts when it was requested, not when the grant arrived. */
+        LOAN_FROM_ASKED,
+        /** Nothing is committed while a removed member may still serve reads. */
+        LOAN_OUTLIVED,
+        /** A new primary waits out the read leases of its predecessors. */
+        LOAN_INHERITED,
+        /** An access epoch is confirmed only when all read leases are revoked. */
+        LOAN_RECALLED,
+        /** A read lease is granted only to a backup whose view has all confirmed access epochs. */
+        LOAN_VIEW,
+        /** A backup does not serve blocks with an entry that it does not know to be committed. */
         NEAR_DECIDED,
-        /** It makes sure of all that after the data was fetched. */
+        /** A backup checks its lease and uncommitted entries after the data was fetched. */
         NEAR_CHECK
     }
 
-    /** What runs in every product. */
+    /** The production configuration. */
     public static final PgRules ALL = new PgRules(EnumSet.noneOf(Rule.class));
 
     public PgRules {
@@ -167,12 +171,12 @@ public record PgRules(Set<Rule> off) {
         off = Collections.unmodifiableSet(copy);
     }
 
-    /** All but these; for the simulation. */
+    /** For the simulation's mutants. */
     public static PgRules without(Rule first, Rule... others) {
         return new PgRules(EnumSet.of(first, others));
     }
 
-    /** Whether the rule is kept. */
+    /** Whether the rule is enabled. */
     public boolean has(Rule rule) {
         return !off.contains(rule);
     }

@@ -3,12 +3,12 @@ package io.ashlar.replication;
 import io.ashlar.common.StageTimes;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What this node's placement groups have done since the process started. */
+/** Counters of this node's placement groups, since the process started. */
 public final class ReplicationCounters {
-    /** What hosts' reads and writes waited for at this node's groups. */
+    /** The latency of hosts' reads and writes at this node's groups, by stage. */
     public final StageTimes stages = new StageTimes();
 
-    /** Reads that this node answered, and their bytes. */
+    /** Reads that this node served, and their bytes. */
     public final LongAdder reads = new LongAdder();
 
     public final LongAdder readBytes = new LongAdder();
@@ -18,38 +18,38 @@ public final class ReplicationCounters {
 
     public final LongAdder writtenBytes = new LongAdder();
 
-    /** Requests refused since they carried an older access epoch. */
+    /** Requests rejected for an old access epoch. */
     public final LongAdder fenced = new LongAdder();
 
-    /** Messages ignored since they carried an older group epoch. */
+    /** Messages ignored for an old group epoch. */
     public final LongAdder stale = new LongAdder();
 
-    /** Blocks found damaged, and of them those repaired from another member. */
+    /** Corrupt blocks found, and those repaired from another member. */
     public final LongAdder corrupt = new LongAdder();
 
     public final LongAdder repaired = new LongAdder();
 
-    /** Bytes that scrubs compared, of one copy. */
+    /** Bytes that scrubs compared, counting one replica. */
     public final LongAdder scrubbedBytes = new LongAdder();
 
-    /** Blocks of which scrubs found intact copies that differ: this must never be. */
+    /** Blocks whose intact replicas differed in a scrub. Any such block indicates a bug. */
     public final LongAdder inconsistent = new LongAdder();
 
-    /** Blocks that scrubs found intact nowhere. */
+    /** Blocks of which scrubs found no intact replica. */
     public final LongAdder unrecoverable = new LongAdder();
 
     /** Bytes copied to learners. */
     public final LongAdder copiedBytes = new LongAdder();
 
-    /** Times that a copy to a learner waited for the rate, or for the learner. */
+    /** Times that catch-up waited for the rate limit or for the learner. */
     public final LongAdder heldBack = new LongAdder();
 
-    /** Learners that this node's groups began to teach, those that began anew included. */
+    /** Catch-ups that this node started as primary, including restarts. */
     public final LongAdder learners = new LongAdder();
 
-    /** Groups whose replica this node dropped, being no part of them any more. */
+    /** Replicas that this node deleted after it had left their groups. */
     public final LongAdder dropped = new LongAdder();
 
-    /** Groups of which this node took the lead. */
+    /** Times that this node became primary of a group. */
     public final LongAdder leads = new LongAdder();
 }

@@ -52,10 +52,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The placement groups of one process: it makes those that the view gives this node, hands each
- * what concerns it on its shard, keeps the leases, and is the owner's way to the groups of the
- * whole cluster. Register it with the transport by constructing it, start the transport, then
- * {@link #start}.
+ * All placement groups of one process. It opens the groups that the view assigns to this node,
+ * dispatches messages to their shards, maintains the leases, and routes owners' requests to any
+ * group of the cluster.
+ *
+ * <p>The constructor registers with the transport. Start the transport next, then call {@link
+ * #start}.
  */
 public final class ReplicationNode implements BlockGroups {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationNode.class);
@@ -63,7 +65,7 @@ public final class ReplicationNode implements BlockGroups {
     /** Ticks between two publications of a group's status. */
     private static final int STATUS_TICKS = 10;
 
-    /** Ticks between two looks at groups in which nothing happens. */
+    /** Ticks between two checks of an idle group. */
     private static final int REST_TICKS = 20;
 
     private static final class Slot {
@@ -84,16 +86,16 @@ public final class ReplicationNode implements BlockGroups {
     private record ConfigIndex(ControlState of, long index) {}
 
     /**
-     * On whom this process's groups count, as a shard's view has it.
+     * The other members of this process's groups, according to one shard's view.
      *
-     * @param of the configurations that say so
-     * @param others the processes of their members, but for this one
+     * @param of the configurations from which this was computed
+     * @param others their processes
      */
     private record Company(Object of, Set<ProcessId> others, long viewIndex) {}
 
     private final GroupEnvironment environment;
 
-    /** Those that were there at the start, and those added since; some may have failed. */
+    /** Includes devices added since the start, and failed ones. */
     private final List<ChunkDevice> devices = new CopyOnWriteArrayList<>();
 
     private final List<Shard> shards;
@@ -103,29 +105,27 @@ public final class ReplicationNode implements BlockGroups {
     private final LinkWatch links;
     private final ReplicationCounters counters = new ReplicationCounters();
 
-    /**
-     * Looked up by all threads; each shard adds its own groups and iterates over {@link #byShard}.
-     */
+    /** Read by all threads; each shard adds its own groups and iterates over {@link #byShard}. */
     private final Map<PgId, Slot> slots = new ConcurrentHashMap<>();
 
     /**
-     * Groups of which this node had something when the devices were opened, and where, whether it
-     * is still a part of them or not.
+     * The devices that had data of each group when they were opened, whether or not this node is
+     * still in the group.
      */
     private final Map<PgId, List<ChunkDevice>> held = new ConcurrentHashMap<>();
 
-    /** The device of each group, from when it is chosen on, which is before it has been read. */
+    /** The device of each group, recorded when it is chosen, before the group is loaded. */
     private final Map<PgId, ChunkDevice> places = new ConcurrentHashMap<>();
 
     private final List<TreeMap<PgId, Slot>> byShard = new ArrayList<>();
 
-    /** Groups that are being read, with their devices; by shard, as are the views last seen. */
+    /** Groups that are being loaded, with their devices. Indexed by shard, like {@link #views}. */
     private final List<Map<PgId, ChunkDevice>> loading = new ArrayList<>();
 
     private final ControlState[] views;
     private final Executor loader;
 
-    /** Each is read and replaced by its shard. */
+    /** Each element is confined to its shard. */
     private final Company[] companies;
 
     private final List<Runnable> watches = new ArrayList<>();
@@ -134,12 +134,12 @@ public final class ReplicationNode implements BlockGroups {
 
     /**
      * @param ciphers of encrypted volumes
-     * @param shards own the groups, and keep what owners have asked for; at least one
-     * @param livenessShard sends beacons; nothing else that could delay it runs there
-     * @param loader runs what reads a group's log and state from its device; that may take as long
-     *     as a disk that hangs, and must hold up no other
-     * @param fatal called when this process can no longer keep its promises, with the reason; it
-     *     must end the process
+     * @param shards own the groups and the owners' outstanding requests; at least one
+     * @param livenessShard sends heartbeats; must run nothing that could delay them
+     * @param loader loads a group's log and state from its device. A task may block on a hung disk,
+     *     and must not delay other tasks
+     * @param fatal called with the reason when this process cannot continue safely; must terminate
+     *     the process
      */
     public ReplicationNode(
             Clock clock,
@@ -204,7 +204,7 @@ public final class ReplicationNode implements BlockGroups {
         return new CopyBudget(settings.copyBytesPerSecondMin(), settings.copyBytesPerSecondMax());
     }
 
-    /** Begins to follow the view, to answer and to send beacons. */
+    /** Starts watching the view, serving requests and sending heartbeats. */
     public void start() {
         for (int i = 0; i < shards.size(); i++) {
             int number = i;
@@ -216,7 +216,7 @@ public final class ReplicationNode implements BlockGroups {
         livenessShard.execute(this::sendBeacons);
     }
 
-    /** Stops timers and watches. What is in flight is not waited for. */
+    /** Stops timers and watches, without waiting for requests in flight. */
     public void stop() {
         stopped = true;
         watches.forEach(Runnable::run);
@@ -226,75 +226,78 @@ public final class ReplicationNode implements BlockGroups {
         return counters;
     }
 
-    /**
-     * What this process is for each group that it has anything of, some hundred milliseconds old.
-     */
+    /** The status of each local group, up to half a second old. */
     public List<GroupStatus> groups() {
         TreeMap<PgId, GroupStatus> statuses = new TreeMap<>();
         slots.forEach((pg, slot) -> statuses.put(pg, slot.status));
         return List.copyOf(statuses.values());
     }
 
-    /** How the scrubs of the groups stand that this process leads, as old as {@link #groups}. */
+    /**
+     * The scrub status of the groups of which this process is primary; as fresh as {@link #groups}.
+     */
     public List<ScrubStatus> scrubs() {
         TreeMap<PgId, ScrubStatus> statuses = new TreeMap<>();
         slots.forEach((pg, slot) -> slot.scrub.ifPresent(status -> statuses.put(pg, status)));
         return List.copyOf(statuses.values());
     }
 
-    /** What this process copies to learners, and how fast it may. */
+    /** The catch-up traffic of this process, and its rate limit. */
     public CopyBudget copies() {
         return environment.copies();
     }
 
-    /** The device on which this node keeps a group, if it has anything of it. */
+    /** The device that holds the local replica of a group, if there is one. */
     public Optional<ChunkDevice> deviceOf(PgId pg) {
         Slot slot = slots.get(pg);
         return slot == null ? Optional.empty() : Optional.of(slot.device);
     }
 
-    /** The group itself, for the simulation's invariants; touch it on its shard only. */
+    /** The group itself, for the simulation's invariants; use it only on its shard. */
     public Optional<PlacementGroup> group(PgId pg) {
         Slot slot = slots.get(pg);
         return slot == null ? Optional.empty() : Optional.of(slot.group);
     }
 
-    /** Whether a process has answered this one lately: not longer ago than twice the grace. */
+    /** Whether a process has answered a heartbeat within twice the grace period. */
     public boolean hears(ProcessId process) {
         return process.equals(environment.self())
                 || !leases.isSilent(process, 2 * environment.settings().graceNanos());
     }
 
-    /** Between which nodes links are broken, as far as this one knows. */
+    /** The broken links known to this node. */
     public Links links() {
         return links.links();
     }
 
-    /** This process is about to stop. The view shows how far others have taken over from it. */
+    /** Advances the graceful shutdown. The view shows how far other nodes have taken over. */
     public void leave(Leave next) {
         environment.handOvers().leave(next);
         livenessShard.execute(this::sendBeacon);
     }
 
-    /** Whether a process has said that it is about to stop. */
+    /** Whether a process has announced its graceful shutdown. */
     public boolean isLeaving(ProcessId process) {
         return leases.isLeaving(process);
     }
 
-    /** Whether this process hears too few to judge others, or to count as alive. */
+    /**
+     * Whether this process reaches too few voters to make failure decisions, or to count as alive.
+     */
     public boolean isDeaf() {
         return environment.isDeaf();
     }
 
     /**
-     * How much is free of the fullest device of the cluster, in percent, some time ago; 0 if one
-     * takes no writes. Groups lie on all devices, so writes are refused when the first is full.
+     * The last reported free space of the cluster's fullest device, in percent; 0 if a device
+     * accepts no writes. Groups are spread over all devices, so writes fail once any device is
+     * full.
      */
     public int freePercent() {
         return Math.min(ownFreePercent(), leases.freePercent());
     }
 
-    /** Whether hosts want the time that work takes for which nobody waits. */
+    /** Whether hosts' requests are queueing, so that background work should yield. */
     public boolean hostsWait() {
         return environment.copies().yields();
     }
@@ -339,7 +342,7 @@ public final class ReplicationNode implements BlockGroups {
                     && mayPlace
                     && shardNumber(pg) == number
                     && !mine.containsKey(pg)) {
-                place(number, pg, null, state, 0); // to be dropped
+                place(number, pg, null, state, 0); // so that it is deleted
             }
         }
         for (Slot slot : List.copyOf(mine.values())) {
@@ -366,9 +369,9 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /**
-     * Whether a state shows this very process: then it is newer than all of which a former process
-     * of the node was a member, and names the devices that hold it. What a process sees before that
-     * is the past, in which its node may have had the group on another device.
+     * Whether a state includes this process's registration. It is then newer than any membership of
+     * a previous process of this node, and names the right devices. An older view may still place
+     * the group on another device.
      */
     private boolean showsRegistration(ControlState state) {
         NodeRecord node = state.nodes().get(environment.self().node());
@@ -381,9 +384,9 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /**
-     * Puts a group on a device, if there is one that works, unless that is under way.
+     * Loads a group from a working device, unless it is already being loaded.
      *
-     * @param member this node, if it is one
+     * @param member this node's membership, if any
      */
     private void place(
             int number, PgId pg, @Nullable Member member, ControlState state, long promised) {
@@ -405,7 +408,7 @@ public final class ReplicationNode implements BlockGroups {
         try {
             group = new PlacementGroup(pg, environment, shard, device, state, promised);
         } catch (DeviceException e) {
-            // The device has failed by that, so the next look at the view chooses another.
+            // The error has marked the device as failed, so the next view update chooses another.
             LOG.error("{} cannot be read from {}: {}", pg, device.id(), e.toString());
         } catch (RuntimeException bug) {
             shard.execute(() -> {
@@ -425,7 +428,7 @@ public final class ReplicationNode implements BlockGroups {
         }
     }
 
-    /** Whether the group is in its place now; not if another device was chosen meanwhile. */
+    /** Returns false if another device was chosen meanwhile. */
     private boolean onLoaded(
             int number, PgId pg, ChunkDevice device, @Nullable PlacementGroup group) {
         if (!loading.get(number).remove(pg, device) || group == null) {
@@ -438,9 +441,9 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /**
-     * A group whose device has failed begins anew on another one of this node, once the control
-     * state names that device nowhere: nothing that was said of the group on the one can then be
-     * taken for the other.
+     * Restarts a group on another local device after its device has failed. It waits until the
+     * control state no longer names the failed device, so that no acknowledgement from that device
+     * can be attributed to the new one.
      */
     private void moveFromFailedDevice(int number, Slot slot, ControlState state) {
         PgConfig config = state.placementGroups().get(slot.group.id());
@@ -456,7 +459,7 @@ public final class ReplicationNode implements BlockGroups {
         place(number, config.id(), null, state, slot.group.epoch());
     }
 
-    /** Takes a device into use, beside the others. */
+    /** Adds a device at run time. */
     public void addDevice(ChunkDevice device) {
         take(device);
         for (int i = 0; i < shards.size(); i++) {
@@ -477,8 +480,8 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /**
-     * The device that the configuration names, else the one that has the group, else one by its
-     * number. One that has failed is as good as none.
+     * Prefers the device in the configuration, then one that has the group's data, then the least
+     * loaded one. Failed devices are skipped.
      */
     private Optional<ChunkDevice> chooseDevice(PgId pg, @Nullable Member member) {
         List<ChunkDevice> working =
@@ -496,7 +499,7 @@ public final class ReplicationNode implements BlockGroups {
         return working.stream().min(Comparator.comparingDouble(this::fullnessWithOneMore));
     }
 
-    /** Groups on a device for each byte that it can hold, if it gets one more. */
+    /** Groups per byte of capacity, if the device gets one more. */
     private double fullnessWithOneMore(ChunkDevice device) {
         long groups = places.values().stream().filter(place -> place == device).count();
         return (groups + 1.0) / Math.max(1, device.space().sizeBytes());
@@ -527,7 +530,7 @@ public final class ReplicationNode implements BlockGroups {
                 .schedule(environment.settings().tickNanos(), () -> onTick(number, count + 1));
     }
 
-    /** Whether no device has failed, and nobody on whom groups count is near to be silent. */
+    /** Whether no device has failed, and all other members have answered recent heartbeats. */
     private boolean isAllWell(Company company) {
         for (ChunkDevice device : devices) {
             if (device.failure().isPresent()) {
@@ -590,7 +593,7 @@ public final class ReplicationNode implements BlockGroups {
         return known.index;
     }
 
-    /** Of the fullest device here; 0 if one takes no writes. */
+    /** The free space of the fullest local device; 0 if one accepts no writes. */
     private int ownFreePercent() {
         int least = 100;
         for (ChunkDevice device : devices) {
@@ -671,7 +674,9 @@ public final class ReplicationNode implements BlockGroups {
             }
         }
 
-        /** The Prepare that a reference stands for; the reference itself if its request is gone. */
+        /**
+         * Expands a reference to a Prepare; returns the reference itself if its request is gone.
+         */
         private GroupMessage resolve(PrepareByReference reference) {
             return reference.incarnation() == environment.self().incarnation()
                             && clients.outstanding(reference.requestId())

@@ -3,24 +3,26 @@ package io.ashlar.replication;
 import io.ashlar.common.Check;
 
 /**
- * Times and limits of the placement-group protocol. Times in nanoseconds.
+ * Timeouts and limits of the placement-group protocol. Times are in nanoseconds.
  *
- * @param beaconNanos how often a node sends each other node a beacon
- * @param leaseNanos how long an answered beacon lets a primary read, from when the beacon was sent
- * @param graceNanos how long a backup waits after the last beacon that it answered before it asks
- *     for promotion; longer than the lease by more than clocks can drift apart in that time
- * @param tickNanos how often timers are looked at
- * @param resendNanos after which what is not answered is sent again
- * @param joinNanos how often a process that is no member asks to become a learner
- * @param logEntriesMax entries that a group's log keeps for catch-up; uncommitted ones are always
- *     kept
- * @param copyBytes size of one copied piece for a learner
- * @param copyBytesInFlight most copied bytes that one learner of a group has not yet confirmed
- * @param learnBytesInFlight most copied bytes that are on their way to a process over all groups
- *     that it learns; one piece from each teacher always is
- * @param calmNanos how long a backup must have answered without a break before it is given the lead
- * @param handOversMax most leads that a process gives away at a time
- * @param reconcileBytes most data that the reconciling groups of a process hold in memory
+ * @param beaconNanos the heartbeat interval
+ * @param leaseNanos how long an acknowledged heartbeat lets a primary serve reads, from when it was
+ *     sent
+ * @param graceNanos how long a backup waits after its last heartbeat reply before it requests a
+ *     takeover; exceeds the lease by more than the clock drift in that time
+ * @param tickNanos the timer resolution
+ * @param resendNanos the retransmission interval
+ * @param joinNanos how often a non-member requests to become a learner
+ * @param logEntriesMax entries that a group's log retains for catch-up; uncommitted ones are always
+ *     retained
+ * @param copyBytes the size of one catch-up message
+ * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
+ * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups;
+ *     each source may always send one message
+ * @param calmNanos how long a backup must have been responsive before it is made primary by a
+ *     hand-over
+ * @param handOversMax the limit of concurrent hand-overs per process
+ * @param reconcileBytes the memory budget of all reconciling groups of a process
  */
 public record ReplicationSettings(
         long beaconNanos,
@@ -45,18 +47,17 @@ public record ReplicationSettings(
                 graceNanos,
                 leaseNanos);
         Check.argument(
-                leaseNanos > 2 * beaconNanos, "lease %s, beacon %s", leaseNanos, beaconNanos);
+                leaseNanos > 2 * beaconNanos, "lease %s, heartbeat %s", leaseNanos, beaconNanos);
     }
 
     /**
-     * For how long a backup may answer reads before it asks again: half a lease, so that a primary
-     * whose lease is a few beacons old can still give it.
+     * The duration of a backup's read lease: half a lease, so that a primary whose own lease is a
+     * few heartbeats old can still grant one.
      */
     public long loanNanos() {
         return leaseNanos / 2;
     }
 
-    /** What a node uses unless its configuration says otherwise. */
     public static final ReplicationSettings DEFAULT =
             new ReplicationSettings(
                     250 * MILLI,
@@ -73,7 +74,6 @@ public record ReplicationSettings(
                     4,
                     16 << 20);
 
-    /** The same with other limits. */
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
         return new ReplicationSettings(
                 beaconNanos,
@@ -91,7 +91,6 @@ public record ReplicationSettings(
                 reconcileBytes);
     }
 
-    /** The same with another calm before a lead is handed over. */
     public ReplicationSettings withCalm(long nanos) {
         return new ReplicationSettings(
                 beaconNanos,
@@ -109,7 +108,6 @@ public record ReplicationSettings(
                 reconcileBytes);
     }
 
-    /** The same with another memory budget for reconcile. */
     public ReplicationSettings withReconcileBytes(long bytes) {
         return new ReplicationSettings(
                 beaconNanos,
@@ -127,7 +125,6 @@ public record ReplicationSettings(
                 bytes);
     }
 
-    /** The same with another limit on what a process learns at a time. */
     public ReplicationSettings withLearning(long bytesInFlight) {
         return new ReplicationSettings(
                 beaconNanos,

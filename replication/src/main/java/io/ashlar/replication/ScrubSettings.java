@@ -3,18 +3,18 @@ package io.ashlar.replication;
 import io.ashlar.common.Check;
 
 /**
- * How fast and how often the groups that a process leads are scrubbed. Bytes are those of one copy;
- * every member reads as many. Times in nanoseconds.
+ * The rate and schedule of scrubs on a primary. Bytes count one replica; every member reads that
+ * much. Times are in nanoseconds.
  *
- * @param lightNanos between two light passes of a group: every chunk's existence, and one piece of
- *     each, another one each time
- * @param deepNanos between two deep passes: every block
- * @param retryNanos after a pass that could not be finished
- * @param bytesPerSecond of a process, when nobody asked for it
- * @param bytesPerSecondMax of a process, when an operator asked
- * @param patienceNanos how long a member may take for one answer; longer ends the pass
- * @param pieceBytes looked at in one step, for which the range stands still; a multiple of 4096
- * @param passesMax groups that a process scrubs at a time
+ * @param lightNanos the interval of light scrubs, which check that every chunk exists, and compare
+ *     a different sample of it each time
+ * @param deepNanos the interval of deep scrubs, which compare every block
+ * @param retryNanos the delay after an incomplete pass
+ * @param bytesPerSecond the rate of scheduled scrubs, per process
+ * @param bytesPerSecondMax the rate of scrubs that an operator started, per process
+ * @param patienceNanos the timeout for a member's reply, which aborts the pass
+ * @param pieceBytes the range that one step locks and compares; a multiple of 4096
+ * @param passesMax the limit of concurrent passes per process
  */
 public record ScrubSettings(
         long lightNanos,
@@ -41,7 +41,7 @@ public record ScrubSettings(
                 passesMax);
     }
 
-    /** What a node uses: a light pass a day, a deep one a week, at 8 MiB/s; 64 MiB/s by hand. */
+    /** A light scrub daily and a deep one weekly, at 8 MiB/s; 64 MiB/s when started manually. */
     public static final ScrubSettings DEFAULT =
             new ScrubSettings(DAY, 7 * DAY, 600 * SECOND, 8 << 20, 64 << 20, SECOND, 256 * 1024, 2);
 }

@@ -5,21 +5,20 @@ import io.ashlar.common.PgId;
 import java.util.List;
 
 /**
- * How the scrub of a group stands at the process that leads it. It is kept in memory: a process
- * that took the lead lately has not seen what its predecessor did.
+ * The scrub status of a group on its primary. It is kept in memory only, so a new primary has no
+ * record of its predecessor's scrubs.
  *
- * @param state what it does now
- * @param deep whether the pass that runs or waits is a deep one
- * @param chunksDone of the pass that runs
- * @param sinceLightNanos since a light pass, or a deep one, ended well; -1 if none has
- * @param sinceDeepNanos since a deep pass ended well; -1 if none has
- * @param bytes compared, of one copy
- * @param damaged copies of blocks that were found damaged
- * @param repaired blocks that were written again from a good copy
- * @param inconsistent blocks of which intact copies differed, which must never be
- * @param unrecoverable blocks that no member has intact, as the last passes found them; at most
+ * @param deep whether the running or queued pass is deep
+ * @param chunksDone by the running pass
+ * @param sinceLightNanos since any pass last succeeded; -1 if none has
+ * @param sinceDeepNanos since a deep pass last succeeded; -1 if none has
+ * @param bytes compared, counting one replica
+ * @param damaged corrupt block replicas found
+ * @param repaired blocks rewritten from an intact replica
+ * @param inconsistent blocks whose intact replicas differed, which indicates a bug
+ * @param unrecoverable blocks that no member has intact, according to the last passes; at most
  *     {@link #PLACES_MAX}
- * @param problem why the last pass could not be finished, or empty
+ * @param problem why the last pass was aborted, or empty
  */
 public record ScrubStatus(
         PgId pg,
@@ -34,17 +33,15 @@ public record ScrubStatus(
         long inconsistent,
         List<Place> unrecoverable,
         String problem) {
-    /** Most places that are kept of a group. */
+    /** The limit of unrecoverable blocks recorded per group. */
     public static final int PLACES_MAX = 64;
 
-    /** What a scrub does. */
     public enum State {
         IDLE,
-        /** Wanted by a job, and waits for others to end. */
+        /** Requested by a job, and queued behind other passes. */
         WAITING,
         RUNNING
     }
 
-    /** One block. */
     public record Place(ChunkId chunk, int block) {}
 }

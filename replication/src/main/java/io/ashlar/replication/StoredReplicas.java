@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The replicas on a device that no group uses yet, for a recovery. Everything blocks. */
+/** Offline access to the replicas on a device, for a recovery. All methods block. */
 public final class StoredReplicas {
     private static final int PAGE = 4096;
 
@@ -39,7 +39,7 @@ public final class StoredReplicas {
         return describe(_ -> List.of());
     }
 
-    /** The same with the layers, for which every chunk is listed. */
+    /** Like {@link #logs}, with the layers. This lists every chunk. */
     public List<Survey.Replica> survey() {
         return describe(this::layers);
     }
@@ -130,7 +130,7 @@ public final class StoredReplicas {
         }
     }
 
-    /** A device that has failed calls nobody back. */
+    /** Polls for a failure, because a failed device never calls back. */
     private <T> T await(CompletableFuture<T> answer) {
         while (true) {
             T value = answer.copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();

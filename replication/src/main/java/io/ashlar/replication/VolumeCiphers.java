@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ciphers of encrypted volumes, as far as this process has the cluster keys that open their
- * own. What was opened stays so while the process runs. Safe for use by any thread.
+ * Caches the ciphers of encrypted volumes whose keys this process can unwrap. An unwrapped key
+ * stays available while the process runs. Thread-safe.
  */
 public final class VolumeCiphers {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeCiphers.class);
@@ -27,13 +27,13 @@ public final class VolumeCiphers {
     private final Set<VolumeId> closed = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param keys those that the node has now
+     * @param keys the node's current cluster keys
      */
     public VolumeCiphers(Supplier<ClusterKeys> keys) {
         this.keys = keys;
     }
 
-    /** What encrypts a volume's blocks; null while its key cannot be opened here. */
+    /** Returns null while the volume's key cannot be unwrapped on this node. */
     public @Nullable BlockCipher of(VolumeRecord volume) {
         if (volume.key().isEmpty()) {
             return BlockCipher.NONE;
@@ -47,7 +47,7 @@ public final class VolumeCiphers {
         if (cipher == null) {
             if (closed.add(volume.id())) {
                 LOG.error(
-                        "volume {} stays closed on this node: cluster key {} is missing; put it"
+                        "volume {} cannot be decrypted on this node: cluster key {} is missing; put it"
                                 + " back into the key file",
                         volume.name(),
                         key.key());
@@ -55,13 +55,13 @@ public final class VolumeCiphers {
             return null;
         }
         if (closed.remove(volume.id())) {
-            LOG.info("volume {} is open: its cluster key is back", volume.name());
+            LOG.info("volume {} can be decrypted again: its cluster key is back", volume.name());
         }
         open.put(volume.id(), cipher);
         return cipher;
     }
 
-    /** Forgets the keys of volumes that are gone. */
+    /** Evicts the keys of deleted volumes. */
     void retain(Collection<VolumeId> volumes) {
         open.keySet().retainAll(volumes);
         closed.retainAll(volumes);

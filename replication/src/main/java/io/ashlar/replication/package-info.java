@@ -1,7 +1,7 @@
 /**
- * Placement groups: how their replicas stay equal and readable, and how nodes talk to each other.
- * An owner of a volume uses {@link io.ashlar.replication.BlockGroups}; other modules' messages
- * travel by {@link io.ashlar.replication.PeerTransport}.
+ * Replication of placement groups, and the transport between nodes. A volume's owner uses {@link
+ * io.ashlar.replication.BlockGroups}. Other modules send their messages through {@link
+ * io.ashlar.replication.PeerTransport}.
  */
 @NullMarked
 package io.ashlar.replication;

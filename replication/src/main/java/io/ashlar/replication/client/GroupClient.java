@@ -20,16 +20,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to the primaries that the view names, and again when a primary changes, turns them
- * away or its stream broke, until they are decided. Each is meant for one lead: a copy that arrives
- * late is refused by any other, so that it can never overwrite what came after. Its state belongs
- * to one shard.
+ * Sends requests to the primaries in the view. It resends a request after a change of primary, a
+ * rejection or a broken stream, until the outcome is final. Each attempt names one primary term and
+ * is rejected in any other, so a delayed attempt cannot overwrite later writes. Confined to one
+ * shard.
  */
 final class GroupClient implements BlockGroups {
-    /**
-     * How long after being turned away a request goes out again, if the view shows nothing new
-     * meanwhile.
-     */
+    /** The delay before a rejected request is resent, unless the view changes first. */
     private static final long RETRY_NANOS = 50_000_000L;
 
     private static final class Outstanding {
@@ -41,7 +38,7 @@ final class GroupClient implements BlockGroups {
         long leadEpoch;
         @Nullable ProcessId sentTo;
 
-        /** Whether a copy of it was sent of whose fate nothing is known. */
+        /** Whether an earlier attempt has an unknown outcome. */
         boolean mayHaveRun;
 
         volatile boolean cancelled;
@@ -65,8 +62,9 @@ final class GroupClient implements BlockGroups {
     private boolean timerRuns;
 
     /**
-     * @param number of this client, from 0 on; its requests' numbers leave it as the remainder
-     * @param clientCount how many there are in this process
+     * @param number of this client, from 0; its request ids are congruent to it modulo {@code
+     *     clientCount}
+     * @param clientCount the number of clients in this process
      */
     GroupClient(
             Shard shard, PeerTransport transport, ControlState view, int number, int clientCount) {
@@ -98,14 +96,15 @@ final class GroupClient implements BlockGroups {
     }
 
     /**
-     * Any thread: the request of an id, until it is answered or some time after it is cancelled.
+     * Returns the request with this id, until it completes or some time after it is cancelled.
+     * Thread-safe.
      */
     @Nullable PgRequest outstanding(long requestId) {
         Outstanding item = outstanding.get(requestId);
         return item == null ? null : item.request;
     }
 
-    /** Sends to the present primary; if that cannot be, the timer or a new stream tries again. */
+    /** Sends to the current primary. If that fails, the timer or a new stream triggers a retry. */
     private void send(Outstanding item) {
         item.mayHaveRun |= item.sentTo != null;
         item.sentTo = null;
@@ -143,7 +142,7 @@ final class GroupClient implements BlockGroups {
         }
     }
 
-    /** A newer view: requests whose group has another lead go to it. */
+    /** Resends the requests whose group has a new primary term. */
     public void onView(ControlState newer) {
         view = newer;
         PgId checked = null;
@@ -163,10 +162,9 @@ final class GroupClient implements BlockGroups {
     }
 
     /**
-     * A new stream to a process, or from it, stands: what was sent by the former may be lost,
-     * questions or answers. A request that is executed twice does no harm: both copies came before
-     * whatever its owner issues after the answer, in one stream or in two of which the former was
-     * ended first.
+     * Resends requests after a stream was re-established, since requests or replies may have been
+     * lost. Executing a request twice is harmless: both attempts precede anything that the owner
+     * issues after the reply, because the old stream was closed before the new one was accepted.
      */
     public void onConnected(ProcessId peer) {
         for (Outstanding item : List.copyOf(outstanding.values())) {
@@ -177,10 +175,10 @@ final class GroupClient implements BlockGroups {
         }
     }
 
-    /** An answer. One that does not decide counts only for the newest attempt. */
+    /** Handles a reply. A rejection counts only if it is for the latest attempt. */
     public void onResponse(ProcessId from, GroupResponse response) {
         Outstanding item = outstanding.get(response.requestId());
-        // Numbers begin anew with every process: an answer to a former one is about another
+        // Request ids restart with each process, so a reply to another incarnation is for another
         // request.
         if (item == null || response.incarnation() != transport.self().incarnation()) {
             return;
@@ -188,7 +186,7 @@ final class GroupClient implements BlockGroups {
         boolean newest = item.attempt == response.attempt();
         PgReply reply = response.reply().orElse(null);
         if (reply == null) {
-            item.mayHaveRun = true; // it may have been pending when the lead ended
+            item.mayHaveRun = true; // it may have been pending when the term ended
             if (newest) {
                 item.sentTo = null;
                 armTimer();
@@ -202,8 +200,9 @@ final class GroupClient implements BlockGroups {
         outstanding.remove(item.id);
         PgReply answer =
                 item.mayHaveRun && reply instanceof PgReply.OutOfSpace
-                        // "Nothing was written" holds for this copy only.
-                        ? new PgReply.Busy("short of space; an earlier copy may have been executed")
+                        // "Nothing was written" holds only for this attempt.
+                        ? new PgReply.Busy(
+                                "short of space; an earlier attempt may have been executed")
                         : reply;
         if (!item.cancelled) {
             if (item.shard.isCurrent()) {

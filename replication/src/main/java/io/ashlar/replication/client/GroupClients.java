@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of a process, one for each of its loops: what a volume asks of groups is kept by the
- * loop that serves the volume. A request's number says whose it is. Safe for use by any thread.
+ * One {@link GroupClient} per event loop, so that a volume's requests are tracked by the volume's
+ * loop. A request's id identifies its client. Thread-safe.
  */
 public final class GroupClients implements BlockGroups {
     private final List<Shard> shards;
@@ -26,7 +26,7 @@ public final class GroupClients implements BlockGroups {
     private final Map<Shard, GroupClient> byShard = new IdentityHashMap<>();
 
     /**
-     * @param shards at least one; the first keeps what is asked from elsewhere, too
+     * @param shards at least one; the first also tracks requests from other threads
      */
     public GroupClients(List<Shard> shards, PeerTransport transport, ControlState view) {
         this.shards = List.copyOf(shards);
@@ -37,7 +37,7 @@ public final class GroupClients implements BlockGroups {
         }
     }
 
-    /** Has all of them follow the view; gives what ends that. */
+    /** Subscribes all clients to the view. Returns the actions that unsubscribe them. */
     public List<Runnable> watch(MetadataClient metadata) {
         List<Runnable> watches = new ArrayList<>();
         for (int i = 0; i < clients.size(); i++) {
@@ -56,7 +56,7 @@ public final class GroupClients implements BlockGroups {
         return clients.get(Math.floorMod(requestId, clients.size())).outstanding(requestId);
     }
 
-    /** An answer to one of them. */
+    /** Dispatches a reply to its client. */
     public void onResponse(ProcessId from, GroupResponse response) {
         int number = Math.floorMod(response.requestId(), clients.size());
         shards.get(number).execute(() -> clients.get(number).onResponse(from, response));

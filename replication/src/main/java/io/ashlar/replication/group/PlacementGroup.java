@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One placement group in this process: which configuration it knows, which epoch it has promised,
- * and whether it leads, follows, learns or asks to (docs/protocol.md, "Rules of placement groups").
- * Owned by one shard.
+ * One placement group in this process: its configuration, the highest promised epoch, and the local
+ * role of primary, backup, learner or joining node (docs/protocol.md, "Rules of placement groups").
+ * Confined to one shard.
  */
 public final class PlacementGroup {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementGroup.class);
@@ -68,10 +68,10 @@ public final class PlacementGroup {
     private long joinedNanos;
     private final ScrubRecord scrubRecord;
 
-    /** The epoch at which it was last said that this node's log may have lost its end. */
+    /** The last epoch in which a possibly lost log tail was logged. */
     private long toldNotIntact;
 
-    /** Whether an open job wants something of this group. */
+    /** Whether an open job has work for this group. */
     private boolean hasJob;
 
     private boolean isAtRest;
@@ -79,7 +79,7 @@ public final class PlacementGroup {
     /**
      * @param promised the highest epoch that this process has promised for the group, if it had it
      *     on another device before; else 0
-     * @throws io.ashlar.chunkstore.DeviceException if the device cannot read what it has of it
+     * @throws io.ashlar.chunkstore.DeviceException if the group cannot be loaded from the device
      */
     public PlacementGroup(
             PgId id,
@@ -116,7 +116,6 @@ public final class PlacementGroup {
         return id;
     }
 
-    /** What this process is for the group, for people. */
     public GroupStatus status() {
         Primary lead = primary;
         GroupStatus.Role role;
@@ -139,7 +138,7 @@ public final class PlacementGroup {
                 lead == null ? 0 : lead.teaching().bytesLeft());
     }
 
-    /** How the scrub of the group stands, if this process leads it. */
+    /** Empty unless this process is the serving primary. */
     public Optional<ScrubStatus> scrubStatus() {
         Primary lead = primary;
         return lead == null || !lead.isServing()
@@ -147,7 +146,7 @@ public final class PlacementGroup {
                 : Optional.of(lead.scrub().status(environment.clock().nanos()));
     }
 
-    /** The pass that jobs want of this group: that of the oldest one that runs. */
+    /** The scrub pass that the oldest running scrub job requests of this group. */
     private ScrubRecord.@Nullable Order wantedScrub(ControlState state) {
         for (JobRecord job : state.jobs().all().values()) {
             if (job.kind() instanceof JobKind.Scrub(var volume, boolean deep)
@@ -160,9 +159,9 @@ public final class PlacementGroup {
     }
 
     /**
-     * This process can keep nothing more of the group, since its device has failed or refused an
-     * entry: it leads no more, follows no more, and tells so until it is a member no more. It says
-     * nothing that it does not keep: a primary reads and acknowledges nothing from here on.
+     * Resigns from the group, because the device has failed or rejected an entry. The process stops
+     * acting as primary or backup at once, so it serves no read and acknowledges no write that it
+     * cannot store. It repeats its resignation until it is removed.
      */
     private void leave(String reason) {
         stir();
@@ -175,12 +174,12 @@ public final class PlacementGroup {
         }
     }
 
-    /** Whether this process has left the group since its device failed. */
+    /** Whether this process has resigned because its device failed. */
     public boolean hasLostItsDevice() {
         return resignation.isUnderWay() && replica.device().failure().isPresent();
     }
 
-    /** The primary leads no more, and is no more to be waited for. */
+    /** The primary has resigned, so a takeover need not wait for the grace period. */
     private void onResign(ProcessId from, GroupMessage.Resign resign) {
         PgConfig current = config;
         if (current != null
@@ -194,8 +193,8 @@ public final class PlacementGroup {
     }
 
     /**
-     * Whether this process leads the group, serves, and holds a full lease now; for the
-     * simulation's invariant R2.
+     * Whether this process is the serving primary and holds a full lease; for the simulation's
+     * invariant R2.
      */
     public boolean servesReads() {
         return primary != null && primary.isServing() && primary.hasLease();
@@ -206,12 +205,12 @@ public final class PlacementGroup {
         return epoch;
     }
 
-    /** Whether this node holds nothing of the group, for the simulation. */
+    /** Whether this node has no data of the group; for the simulation. */
     public boolean isEmpty() {
         return removal.isEmpty();
     }
 
-    /** Whether there is no such group any more, and this node holds nothing of it. */
+    /** Whether the group's pool is deleted, and this node has no data of it left. */
     public boolean isOver() {
         return context.view().isPoolDeleted(id.pool())
                 && (removal.isDropped() || replica.device().failure().isPresent());
@@ -219,7 +218,6 @@ public final class PlacementGroup {
 
     // ---- configuration
 
-    /** A newer state of the replicated view. */
     public void onView(ControlState newer) {
         assert shard.isCurrent();
         stir();
@@ -257,7 +255,10 @@ public final class PlacementGroup {
         boolean promisedMore = epoch > next.epoch();
         epoch = Math.max(epoch, next.epoch());
         if (resignation.isMisplaced(next)) {
-            leave("it is on " + replica.device().id() + ", and counts as a member by another disk");
+            leave(
+                    "the replica is on "
+                            + replica.device().id()
+                            + ", but the configuration names another device");
         }
         if (resignation.isUnderWay() && environment.rules().has(Rule.RESIGN_CLOSES)) {
             closePrimary();
@@ -281,7 +282,11 @@ public final class PlacementGroup {
             return;
         }
         closePrimary();
-        LOG.debug("{}: leads at epoch {} with {}", id, next.epoch(), next.members().keySet());
+        LOG.debug(
+                "{}: primary at epoch {} with members {}",
+                id,
+                next.epoch(),
+                next.members().keySet());
         primary = new Primary(context, environment, shard, replica, scrubRecord, next);
         primary.start(formerSinceNanos);
     }
@@ -294,7 +299,7 @@ public final class PlacementGroup {
         }
     }
 
-    /** What was decided of this process's proposals has its effect. */
+    /** Applies the outcomes of this process's proposals that the view now includes. */
     private void settleProposals() {
         if (config != null && !proposals.isEmpty()) {
             proposals.settle(config, context.view().index());
@@ -316,14 +321,14 @@ public final class PlacementGroup {
     // ---- timers
 
     /**
-     * Whether nothing is to be done before something happens to the group, its device fails, or a
-     * member falls silent: ticks may pass it by for a while.
+     * Whether the group has no work until an event, a device failure or an unresponsive member.
+     * Ticks may skip it meanwhile.
      */
     public boolean isAtRest() {
         return isAtRest;
     }
 
-    /** Something has happened: the next tick is due. */
+    /** Ensures that the next tick processes this group. */
     private void stir() {
         isAtRest = false;
     }
@@ -379,7 +384,7 @@ public final class PlacementGroup {
             if (member || (!environment.rules().has(Rule.RESTART_LAST) && isDown(current))) {
                 leadIfDown(current, now);
             } else if (environment.handOvers().isAt(Leave.WANTS_OUT)) {
-                // it is about to stop
+                // graceful shutdown is in progress
             } else if (current.targets().contains(environment.self().node())) {
                 join(current, now);
             } else {
@@ -388,13 +393,13 @@ public final class PlacementGroup {
         }
     }
 
-    /** Asks for promotion once the primary has been silent for the grace. */
+    /** Requests a takeover once the primary has been unresponsive for the grace period. */
     private void petitionIfSilent(PgConfig current) {
         Member leader = current.members().get(current.primary());
         if (!proposals.isEmpty() || leader == null || epoch > current.epoch()) {
             return;
         }
-        // Whom this node hears is asked last: the answer costs a look at Raft's files.
+        // The isolation check comes late because it is expensive: it reads Raft's files.
         if (environment.leases().mayPetition(leader.process(), configSinceNanos)
                 && !environment.judgesNobody()
                 && environment.leases().beginPetition(leader.process(), configSinceNanos)) {
@@ -403,8 +408,8 @@ public final class PlacementGroup {
     }
 
     /**
-     * After a restart: asks to lead the group again if nobody has taken this node out of its
-     * configuration for the grace.
+     * After a restart, proposes this node as primary if it has not been removed from the
+     * configuration within the grace period.
      */
     private void leadIfDown(PgConfig current, long now) {
         Member former = current.members().get(environment.self().node());
@@ -430,7 +435,10 @@ public final class PlacementGroup {
         }
     }
 
-    /** Whether this node's log has all that was acknowledged, or nobody's can be relied on more. */
+    /**
+     * Whether this node's log has all acknowledged writes, or no other member's log is more
+     * reliable.
+     */
     private boolean isIntact(PgConfig current) {
         if (!environment.rules().has(Rule.RESTART_INTACT)) {
             return true;
@@ -439,12 +447,12 @@ public final class PlacementGroup {
                 CachedWrites.whyNotLead(context.view(), current, environment.self().node());
         if (problem != null && toldNotIntact != current.epoch()) {
             toldNotIntact = current.epoch();
-            LOG.warn("{}: does not ask to lead: {}", id, problem);
+            LOG.warn("{}: not proposing itself as primary: {}", id, problem);
         }
         return problem == null;
     }
 
-    /** Whether no process of the configuration is left. */
+    /** Whether all processes of the configuration have been replaced or removed. */
     private boolean isDown(PgConfig current) {
         return current.members().values().stream()
                 .allMatch(member -> context.isGone(member.process()));
@@ -476,7 +484,7 @@ public final class PlacementGroup {
                                 learn == null ? List.of() : learn.dirty()));
     }
 
-    /** Whether the replica can take changes, if need be after a fresh look at its device. */
+    /** Whether the replica accepts writes. After a failure it is reloaded from its device first. */
     private boolean recoverReplica() {
         if (replica.failure() == null) {
             return true;
@@ -487,12 +495,12 @@ public final class PlacementGroup {
 
     // ---- messages
 
-    /** A message of another replica. */
+    /** Handles a message from another replica. */
     public void onMessage(ProcessId from, GroupMessage message) {
         assert shard.isCurrent();
         stir();
         boolean isClosed = resignation.isUnderWay() && environment.rules().has(Rule.RESIGN_CLOSES);
-        // A primary that does not know yet that the pool is gone leads for nobody.
+        // A primary whose view lacks the pool's deletion is ignored.
         if (isClosed || context.view().isPoolDeleted(id.pool())) {
             return;
         }
@@ -571,10 +579,10 @@ public final class PlacementGroup {
     }
 
     /**
-     * Whether a primary that asks for this process's blocks is to be answered. Not one of a lead
-     * before the one that was promised: what is here now is nothing that such a lead knows of. And
-     * not by who is no member by its own view: it may have dropped what it had, or be a process
-     * with another disk, and would pass zeros for a good copy.
+     * Whether to serve this replica's blocks to a primary. A primary of a term before the promised
+     * one is refused, because the data may be newer than its term. A node that is not a member in
+     * its own view refuses too: it may have deleted its replica or have another disk, and would
+     * present zeros as intact data.
      */
     private boolean mayAnswer(long messageEpoch) {
         PgConfig current = config;
@@ -593,12 +601,14 @@ public final class PlacementGroup {
     }
 
     /**
-     * The one place that turns away an older epoch. A newer one is promised: a primary that meets
-     * it leads no more, since its members answer another one now. Inside one lead the epoch may
-     * have risen in this node's view before the lead's messages show it; those are not repeated for
-     * a learner, so they still count, unless a later lead was promised.
+     * The only check that rejects an older epoch. A newer epoch is promised, and ends the local
+     * primary's term, because its members now follow another primary.
      *
-     * @param leadEpoch of the lead that sent it, -1 if that does not matter
+     * <p>Within one term, this node's view may have a higher epoch than the primary's messages.
+     * Those are still accepted unless a later term was promised, because they are not resent to a
+     * learner.
+     *
+     * @param leadEpoch the sender's term, or -1 if it does not matter
      */
     private boolean adopts(long messageEpoch, long leadEpoch) {
         boolean ofPresentLead =
@@ -615,8 +625,8 @@ public final class PlacementGroup {
     }
 
     /**
-     * A request of an owner, meant for one lead. Without a reply: this process does not lead under
-     * it.
+     * Handles an owner's request for one primary term. The reply is empty if this process is not
+     * the primary of that term.
      */
     public void onRequest(
             long leadEpoch,
@@ -637,8 +647,8 @@ public final class PlacementGroup {
     }
 
     /**
-     * A read of an owner on this node. Without a reply: it is for the primary, since this process
-     * is no backup, or not sure to hold what was written last.
+     * Handles a read of an owner on this node. The reply is empty if the primary must serve it:
+     * this process is not a backup, or may lack the latest write.
      */
     public void readNear(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();
@@ -650,12 +660,12 @@ public final class PlacementGroup {
         }
     }
 
-    /** Whether it would answer such a read at this instant, for the simulation's invariants. */
+    /** Whether a local read would be served now; for the simulation's invariants. */
     public boolean readsNear() {
         return primary == null && !resignation.isUnderWay() && nearReads.mayRead();
     }
 
-    /** A new stream to a process stands. */
+    /** A stream to a process was established. */
     public void onConnected(ProcessId peer) {
         stir();
         if (primary != null) {

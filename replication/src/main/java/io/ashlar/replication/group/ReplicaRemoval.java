@@ -13,11 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back the space of a group that this node is no part of any more, or that is no more. What
- * it drops nobody can need: its view shows its own registration, so it is newer than anything that
- * its predecessor was a member of, and from there on this node becomes a member again only by
- * learning anew (see {@link PgConfig#targetsIndex}). What is dropped is gone, so it looks at the
- * newest state of the log all the same before it does. Owned by the group's shard.
+ * Deletes the local replica of a group that this node has left, or whose pool was deleted. Confined
+ * to the group's shard.
+ *
+ * <p>This is safe because the view includes this process's registration, so it is newer than any
+ * membership of a previous process, and the node can rejoin only by a new catch-up (see {@link
+ * PgConfig#targetsIndex}). Deletion is irreversible, so it still waits for a read index first.
  */
 final class ReplicaRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRemoval.class);
@@ -46,18 +47,18 @@ final class ReplicaRemoval {
         this.askedNanos = environment.clock().nanos() - environment.settings().joinNanos();
     }
 
-    /** The group may write to the device from now on. */
+    /** Records that the group may write to the device again. */
     void arrive() {
         mayHold = true;
         isDropped = false;
     }
 
-    /** Whether the device has confirmed that everything of the group is gone. */
+    /** Whether the device has confirmed the deletion. */
     boolean isDropped() {
         return isDropped;
     }
 
-    /** Whether everything of the group is gone from this node, for the simulation. */
+    /** Whether this node has no data of the group; for the simulation. */
     boolean isEmpty() {
         return !mayHold;
     }

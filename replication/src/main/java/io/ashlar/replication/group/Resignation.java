@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a process gets out of a group whose device has failed or refused an entry: it tells so, again
- * and again, until it is a member no more. Owned by the group's shard.
+ * Leaves a group after the local device has failed or rejected an entry. The resignation is resent
+ * until this process is no longer a member. Confined to the group's shard.
  */
 final class Resignation {
     private static final Logger LOG = LoggerFactory.getLogger(Resignation.class);
@@ -24,7 +24,7 @@ final class Resignation {
     private final GroupEnvironment environment;
     private final Replica replica;
 
-    /** Why it leaves, if it does. */
+    /** Null unless a resignation is in progress. */
     private @Nullable String reason;
 
     private long toldNanos;
@@ -39,7 +39,9 @@ final class Resignation {
         return reason != null;
     }
 
-    /** Whether it leaves from now on: not if it did already, nor if nobody else has the group. */
+    /**
+     * Starts the resignation. Returns false if one is in progress, or if this is the only member.
+     */
     boolean begin(String why, @Nullable PgConfig config) {
         if (reason != null) {
             return false;
@@ -48,15 +50,15 @@ final class Resignation {
             environment.fatal().accept(pg + ": " + why);
             return false;
         }
-        LOG.error("{}: leaves the group: {}", pg, why);
+        LOG.error("{}: leaving the group: {}", pg, why);
         reason = why;
         return true;
     }
 
     /**
-     * Whether this process is a member by another device than that which has the group here: the
-     * other one failed before the group was placed. What it confirmed would be where nobody looks
-     * for it.
+     * Whether the configuration names another device than the one that holds the local replica,
+     * because that device failed before the group was placed. Acknowledged writes would then be on
+     * a device that the configuration does not record.
      */
     boolean isMisplaced(PgConfig current) {
         Member self = current.members().get(environment.self().node());
@@ -67,8 +69,8 @@ final class Resignation {
     }
 
     /**
-     * Whether nobody but this process can lead, and its device works: a restart finds what is
-     * stored, and leads again with that.
+     * Whether this is the only member and its device works. A restart then reloads the replica, and
+     * resumes as primary.
      */
     private boolean isStranded(PgConfig current) {
         return replica.device().failure().isEmpty()
@@ -96,10 +98,10 @@ final class Resignation {
         }
     }
 
-    /** Tells again; once it is no member, and its device works, it may begin anew. */
+    /** Resends the resignation. Once removed, a process with a working device may rejoin. */
     void onTick(PgConfig current, long now) {
         if (isStranded(current)) {
-            // the last other member was taken out after this one had left
+            // the last other member was removed after this one had resigned
             environment.fatal().accept(pg + ": " + reason);
         } else if (current.isMember(environment.self())) {
             if (now - toldNanos >= environment.settings().resendNanos()) {

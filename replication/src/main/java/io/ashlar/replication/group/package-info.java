@@ -1,10 +1,9 @@
 /**
- * One placement group on one node: {@link io.ashlar.replication.group.PlacementGroup} holds its
- * configuration, decides who this process is for it, and hands messages to the package of that
- * part: {@code lead} (primary), {@code follow} (backup and learner). A primary has {@code teach}
- * (learners) and {@code upkeep} (what nobody waits for). All rest on {@code blocks} (how a primary
- * gets at them), {@code replica} (what is here and known of the group) and {@code shared} (what all
- * groups of a process share).
+ * One placement group on one node. {@link io.ashlar.replication.group.PlacementGroup} holds the
+ * configuration, determines this process's role, and dispatches messages to {@code primary} or
+ * {@code backup} (which includes learners). A primary also runs {@code catchup} and {@code
+ * maintenance}. These depend on {@code blocks} (block access at a primary), {@code replica} (the
+ * local log and view) and {@code shared} (process-wide state and budgets).
  */
 @NullMarked
 package io.ashlar.replication.group;

@@ -15,17 +15,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leases of this process (docs/protocol.md, "Leases and grace"). They are per pair of
- * processes, not per group; so an answer names the newest configuration that its sender knew,
- * counts only once the reader's view is there, and is withheld from a primary while a petition
- * against it is undecided.
+ * This process's leases (docs/protocol.md, "Leases and grace"). Leases are per pair of processes,
+ * not per group. A heartbeat reply therefore carries the index of the newest configuration that its
+ * sender knew, and counts only once the receiver's view has reached that index. Replies to a
+ * primary are withheld while a takeover request against it is open.
  *
- * <p>Used by the transport's liveness thread and by all shards: every method is one short critical
- * section, and the decisions that must be atomic (answering a beacon against beginning a petition)
- * are one method each.
+ * <p>Used by the transport's liveness thread and by all shards. Each method is one short critical
+ * section, so answering a heartbeat and starting a takeover are mutually atomic.
  */
 public final class Leases {
-    /** Answers that are kept of each process; the newest may not count yet since the view lags. */
+    /** Replies kept per process. The newest may not count yet if the view lags. */
     private static final int ANSWERS_KEPT = 8;
 
     private record Answer(long fromNanos, long configIndex) {}
@@ -61,8 +60,8 @@ public final class Leases {
     }
 
     /**
-     * Answers a beacon, unless a petition against its sender is undecided. One whose sender is deaf
-     * is answered for it to hear, and counts for nothing else.
+     * Answers a heartbeat, unless a takeover request against its sender is open. An isolated sender
+     * gets a reply that grants no lease and does not restart the grace period.
      */
     public synchronized Optional<BeaconAnswer> onBeacon(
             ProcessId from, Beacon beacon, long configIndex, int freePercent) {
@@ -82,8 +81,8 @@ public final class Leases {
     }
 
     /**
-     * Notes an answer; it counts from when its beacon was sent, by this process and no former one:
-     * that may have had another clock.
+     * Records a reply. The lease starts when the heartbeat was sent, and only if this process sent
+     * it: an earlier process may have had a different clock.
      */
     public synchronized void onAnswer(ProcessId from, BeaconAnswer answer) {
         if (answer.incarnation() != self.incarnation() && rules.has(Rule.INCARNATION)) {
@@ -102,14 +101,14 @@ public final class Leases {
     }
 
     /**
-     * Whether the process has answered a beacon that was sent within the lease time, and with no
-     * newer configuration in mind than {@code viewIndex}.
+     * Whether the process has answered a heartbeat sent within the lease time, with a configuration
+     * index of at most {@code viewIndex}.
      */
     public synchronized boolean holds(ProcessId member, long viewIndex) {
         return holds(member, viewIndex, 0);
     }
 
-    /** The same for so long from now on. */
+    /** Whether that lease stays valid for at least {@code forNanos}. */
     public synchronized boolean holds(ProcessId member, long viewIndex, long forNanos) {
         Peer peer = rules.has(Rule.INCARNATION) ? peers.get(member) : byNode.get(member.node());
         if (peer == null) {
@@ -125,9 +124,7 @@ public final class Leases {
         return false;
     }
 
-    /**
-     * Whether the process has not answered any beacon that was sent within the last {@code nanos}.
-     */
+    /** Whether the process has answered no heartbeat sent within the last {@code nanos}. */
     public synchronized boolean isSilent(ProcessId member, long nanos) {
         Peer peer = peers.get(member);
         return peer == null
@@ -135,31 +132,34 @@ public final class Leases {
                 || clock.nanos() - peer.answers.getLast().fromNanos >= nanos;
     }
 
-    /** Whether the process has ever answered a beacon. */
+    /** Whether the process has ever answered a heartbeat. */
     public synchronized boolean hasAnswered(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && !peer.answers.isEmpty();
     }
 
-    /** Whether the process said that its devices take writes; true while it has said nothing. */
+    /** Whether the process last reported writable devices. True before its first report. */
     public synchronized boolean isWritable(ProcessId member) {
         Peer peer = peers.get(member);
         return peer == null || peer.freePercent > 0;
     }
 
-    /** Whether the process said that it is about to stop. */
+    /** Whether the process has announced a shutdown. */
     public synchronized boolean isLeaving(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && peer.leaving;
     }
 
-    /** Whether the process, which is about to stop, wants to be taken out of its groups. */
+    /** Whether the process is shutting down and has requested removal from its groups. */
     public synchronized boolean wantsOut(ProcessId member) {
         Peer peer = peers.get(member);
         return peer != null && peer.wantsOut;
     }
 
-    /** How much is free of the fullest device of all processes that answer; 100 if none does. */
+    /**
+     * Returns the free percentage of the fullest device among all responsive processes, or 100 if
+     * there are none.
+     */
     public synchronized int freePercent() {
         int least = 100;
         for (Map.Entry<ProcessId, Peer> each : peers.entrySet()) {
@@ -171,8 +171,8 @@ public final class Leases {
     }
 
     /**
-     * Whether each of these processes has answered this one, and was answered, so lately that no
-     * lease and no grace between them is near its end.
+     * Whether heartbeats with each of these processes are so recent, in both directions, that no
+     * lease or grace period is close to expiry.
      */
     public synchronized boolean areFresh(Collection<ProcessId> processes, long viewIndex) {
         long now = clock.nanos();
@@ -191,7 +191,7 @@ public final class Leases {
         return true;
     }
 
-    /** Whether {@link #beginPetition} would begin one now. */
+    /** Whether {@link #beginPetition} would succeed now. */
     public synchronized boolean mayPetition(ProcessId primary, long sinceNanos) {
         return isGraceOver(peer(primary), sinceNanos);
     }
@@ -202,9 +202,9 @@ public final class Leases {
     }
 
     /**
-     * Begins a petition against a primary if this process has answered none of its beacons for the
-     * grace; one of which there never was a beacon is given the grace from {@code sinceNanos} on.
-     * From then on no beacon of it is answered, until {@link #petitionDecided}.
+     * Starts a takeover if this process has answered none of the primary's heartbeats for the grace
+     * period. If it never sent one, the grace period starts at {@code sinceNanos}. Its heartbeats
+     * are then not answered until {@link #petitionDecided}.
      */
     public synchronized boolean beginPetition(ProcessId primary, long sinceNanos) {
         Peer peer = peer(primary);
@@ -215,7 +215,7 @@ public final class Leases {
         return true;
     }
 
-    /** The outcome of a petition is in this process's view. */
+    /** Called once this process's view includes the outcome of a takeover request. */
     public synchronized void petitionDecided(ProcessId primary) {
         peer(primary).petitions--;
     }

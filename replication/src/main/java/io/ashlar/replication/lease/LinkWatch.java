@@ -15,30 +15,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds out which nodes do not hear each other although both live (docs/protocol.md, "Broken
- * links"). Each tells the others with its beacons whom it does not hear; who is heard by anybody
- * lives.
+ * Detects broken links: pairs of live nodes that cannot reach each other (docs/protocol.md, "Broken
+ * links"). Each heartbeat lists the nodes that its sender receives nothing from. A node is live if
+ * any node receives from it.
  *
- * <p>A link that was broken counts as broken until it has been whole for a while, and for longer
- * each time that it breaks again soon: what depends on it is not to go to and fro.
+ * <p>To prevent flapping, a link counts as broken until it has been up for a hold-down time, which
+ * doubles each time it breaks again soon.
  *
- * <p>Every method is one short critical section; {@link #links} is for any thread.
+ * <p>Each method is one short critical section. {@link #links} may be called from any thread.
  */
 public final class LinkWatch {
-    /** For so long a link must have been whole, the first time. */
+    /** The initial hold-down time. */
     static final long CALM_NANOS_MIN = 10_000_000_000L;
 
     static final long CALM_NANOS_MAX = 300_000_000_000L;
 
-    /** After so many times that, whole, what was before is forgotten. */
+    /** A link's history is dropped after it has been up for this many hold-down times. */
     private static final int CALMS_KEPT = 10;
 
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** Whom a node did not hear when it told this one. */
+    /** The nodes that a peer could not receive from, as of its last heartbeat. */
     private record Report(SortedSet<NodeId> unheard, long atNanos) {}
 
-    /** Two nodes, the lower one first. */
+    /** Two nodes, the lower id first. */
     private record Pair(NodeId one, NodeId other) {
         static Pair of(Link link) {
             return link.from().compareTo(link.to()) < 0
@@ -47,7 +47,7 @@ public final class LinkWatch {
         }
     }
 
-    /** What is known of a link that was broken. */
+    /** The history of a link that has been broken. */
     private static final class Trouble {
         long brokenNanos = NEVER;
         long wholeNanos = NEVER;
@@ -61,7 +61,7 @@ public final class LinkWatch {
     private final long beaconNanos;
     private final Map<NodeId, Report> reports = new TreeMap<>();
 
-    /** Since when nodes have been heard by anybody, without a break. */
+    /** Since when each node has been continuously live. */
     private final Map<NodeId, Long> aliveNanos = new TreeMap<>();
 
     private final Map<Pair, Trouble> troubles = new LinkedHashMap<>();
@@ -76,28 +76,28 @@ public final class LinkWatch {
         this.lookedNanos = clock.nanos();
     }
 
-    /** The links as they were at the last look. */
+    /** Returns the link states as of the last update. */
     public Links links() {
         return links;
     }
 
-    /** A node was heard, and does not hear these. */
+    /** Records a heartbeat, with the nodes that its sender receives nothing from. */
     public synchronized void onBeacon(NodeId from, Collection<NodeId> unheard) {
         reports.put(from, new Report(new TreeSet<>(unheard), clock.nanos()));
     }
 
     /**
-     * Looks anew, before each beacon.
+     * Updates the link states. Called before each heartbeat.
      *
-     * @param nodes all that are registered
-     * @return those that this one does not hear, for the others to know
+     * @param nodes all registered nodes
+     * @return the nodes that this one receives nothing from, to be sent in the heartbeat
      */
     public synchronized List<NodeId> look(Collection<NodeId> nodes) {
         long now = clock.nanos();
         long stood = now - lookedNanos - 2 * beaconNanos;
         lookedNanos = now;
         if (stood > 0) {
-            // This process did not run, or not in time: what the others sent is still to be read.
+            // This process was paused or late, so the peers' heartbeats may still be unread.
             reports.replaceAll((_, report) -> new Report(report.unheard, report.atNanos + stood));
             troubles.values().forEach(trouble -> trouble.brokenNanos = NEVER);
         }
@@ -139,7 +139,7 @@ public final class LinkWatch {
         return report != null && !report.unheard.contains(other);
     }
 
-    /** Directions in which nothing arrives, between nodes that live. */
+    /** Returns the directions between live nodes in which nothing arrives. */
     private TreeSet<Link> lost() {
         TreeSet<Link> lost = new TreeSet<>();
         reports.forEach((to, report) -> {
@@ -179,7 +179,7 @@ public final class LinkWatch {
         return counting.isEmpty() && mended.isEmpty() ? Links.WHOLE : new Links(counting, mended);
     }
 
-    /** Who has just come to life is not heard by all at the same instant. */
+    /** A node that has just started does not reach all peers at the same moment. */
     private boolean isSettled(Pair pair, long now) {
         return now - aliveNanos.getOrDefault(pair.one, now) > 2 * silenceNanos
                 && now - aliveNanos.getOrDefault(pair.other, now) > 2 * silenceNanos;
@@ -202,7 +202,7 @@ public final class LinkWatch {
             trouble.wholeNanos = NEVER;
             return;
         }
-        // Whoever dies falls silent for all, but not in the same beat.
+        // Peers do not all notice a crashed node in the same heartbeat interval.
         if (trouble.brokenNanos == NEVER || !areSettled) {
             trouble.brokenNanos = now;
         } else if (now - trouble.brokenNanos >= 2 * beaconNanos) {

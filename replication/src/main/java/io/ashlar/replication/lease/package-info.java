@@ -1,4 +1,7 @@
-/** Leases between processes: who may read from its own store, and who may ask for promotion. */
+/**
+ * Leases between processes, which determine when a primary may read locally and when a backup may
+ * take over.
+ */
 @NullMarked
 package io.ashlar.replication.lease;
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard that is a Netty event loop: what production runs on. What a task throws is a bug and goes
- * to the handler given here; the loop itself would only log it and go on.
+ * The production shard, backed by a Netty event loop. An exception from a task is a bug and goes to
+ * the given handler, since the loop itself would only log it and continue.
  */
 public final class EventLoopShard implements Shard {
     private static final Logger LOG = LoggerFactory.getLogger(EventLoopShard.class);
@@ -20,8 +20,8 @@ public final class EventLoopShard implements Shard {
     private final Consumer<Throwable> onBug;
 
     /**
-     * @param loop a loop of one thread; whoever made it ends it
-     * @param onBug gets what a task throws, on the shard
+     * @param loop a single-threaded loop, which its creator shuts down
+     * @param onBug receives a task's exception, on the shard
      */
     public EventLoopShard(EventLoop loop, Consumer<Throwable> onBug) {
         this.loop = loop;
@@ -29,15 +29,15 @@ public final class EventLoopShard implements Shard {
     }
 
     /**
-     * The handler of production: state that a half-run task left behind is not to be trusted, so
-     * the process halts, where {@link Check#haltOnViolation} is set.
+     * The production handler. State left by a half-completed task cannot be trusted, so the process
+     * halts if {@link Check#haltOnViolation} is set.
      */
     public static void haltOnBug(Throwable bug) {
         LOG.error("uncaught exception on {}", Thread.currentThread().getName(), bug);
         Check.invariant(false, "uncaught exception: %s", bug);
     }
 
-    /** The loop, for channels that belong to this shard. */
+    /** Returns the loop, for this shard's channels. */
     public EventLoop eventLoop() {
         return loop;
     }
@@ -52,7 +52,7 @@ public final class EventLoopShard implements Shard {
         loop.execute(new Guarded(task));
     }
 
-    /** Runs a task at once, for a handler that the loop calls. */
+    /** Runs a task immediately. For handlers that are called on the loop. */
     void runNow(Runnable task) {
         new Guarded(task).run();
     }

@@ -16,7 +16,9 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Event loops, a thread each: epoll where Linux offers it, the JDK's selector elsewhere. */
+/**
+ * Creates single-threaded event loops, using epoll if available and the JDK's selector otherwise.
+ */
 final class EventLoops {
     static final boolean EPOLL = Epoll.isAvailable();
 
@@ -25,7 +27,7 @@ final class EventLoops {
 
     private EventLoops() {}
 
-    /** Loops on threads {@code namePrefix-0}, {@code namePrefix-1} and so on. */
+    /** Creates loops on threads named {@code namePrefix-0}, {@code namePrefix-1} and so on. */
     static EventLoopGroup create(int count, String namePrefix) {
         IoHandlerFactory io = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         AtomicInteger named = new AtomicInteger();
@@ -48,7 +50,10 @@ final class EventLoops {
         return EPOLL ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    /** Lets loops run what they were given, then ends their threads. Not to be called on one. */
+    /**
+     * Lets the loops finish their queued tasks, then stops their threads. Must not be called on one
+     * of them.
+     */
     static void shutdown(EventLoopGroup loops) {
         loops.shutdownGracefully(0, SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS)
                 .awaitUninterruptibly(SHUTDOWN_SECONDS_MAX, TimeUnit.SECONDS);

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The message families of a lane. Any thread; what they throw is a bug, and told as one. */
+/**
+ * Dispatches a lane's messages to their families. Thread-safe. An exception from a family is
+ * reported as a bug.
+ */
 final class Families {
     private final MessageFamily[] families;
     private final Consumer<Throwable> onBug;
@@ -21,9 +24,9 @@ final class Families {
     }
 
     /**
-     * Decodes a peer's message and hands it over.
+     * Decodes and dispatches a peer's message.
      *
-     * @throws WireFormatException if it is none; whoever sent it is not to be listened to any more
+     * @throws WireFormatException if it is malformed; the connection must then be closed
      */
     void deliver(ProcessId from, int type, ByteBuf body) {
         MessageFamily family = family(type);
@@ -34,13 +37,13 @@ final class Families {
         try {
             message = family.decode(type, body);
         } catch (RuntimeException e) {
-            // Whatever a decoder stumbles over, the bytes are the peer's.
+            // Any decoder failure is attributed to the peer's bytes.
             throw new WireFormatException(FrameDecoder.describe(e));
         }
         receive(family, from, message);
     }
 
-    /** Hands over what this process sends to itself. */
+    /** Dispatches a message that this process sends to itself. */
     void deliverToSelf(ProcessId self, PeerMessage message) {
         MessageFamily family = family(message.type());
         Check.invariant(family != null, "no family has type %s", message.type());

@@ -15,20 +15,20 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One TCP connection as its event loop sees it: reads checked frames, counts how long the peer is
- * silent, and ends once, for one reason. Nothing is handed on after the end, whatever is still in
- * the buffer. The rest of a large frame is read from the socket straight into its buffer ({@link
+ * One TCP connection on its event loop: reads and verifies frames, detects an idle peer, and closes
+ * exactly once, with one reason. Nothing is delivered after the close, even if buffered. The
+ * remainder of a large frame is read from the socket directly into its buffer ({@link
  * ReadBuffers}).
  */
 abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         implements Link.Listener, FrameReader.Sink {
-    /** Bodies before a stream stands are small. */
+    /** Maximum body size before the stream is established. */
     static final int HANDSHAKE_BODY_BYTES_MAX = 1024;
 
     /**
-     * Ticks, of a second, without a byte from the peer, or without a complete handshake, after
-     * which it counts as gone. Ticks and not time: a process that was itself stopped finds what
-     * came in meanwhile before it counts on.
+     * One-second ticks without a byte from the peer, or without a complete handshake, before the
+     * connection is closed. Counting ticks instead of time lets a paused process read pending input
+     * first.
      */
     static final int SILENT_TICKS_MAX = 5;
 
@@ -47,7 +47,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         return tcp().channel();
     }
 
-    /** The socket, once this handler is part of its channel. */
+    /** Returns the socket. The handler must have been added to its channel. */
     final TcpLink tcp() {
         TcpLink present = tcp;
         if (present == null) {
@@ -71,7 +71,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         return tls != null && tls.stopEncryptingIfAgreed();
     }
 
-    /** Whether this end may send beats. */
+    /** Whether this end may send keepalives. */
     boolean maySend() {
         return isStanding();
     }
@@ -80,28 +80,28 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         return tls != null && tls.isEncrypting();
     }
 
-    /** Whether bytes have come from the peer since the last tick. */
+    /** Whether bytes have arrived since the last tick. */
     final boolean wasHeard() {
         return silentTicks == 0;
     }
 
-    /** Whether both sides have agreed on a stream. */
+    /** Whether the handshake has completed. */
     abstract boolean isStanding();
 
     /**
-     * A frame whose checksums and place are right.
+     * Handles a frame with valid checksums and sequence number.
      *
-     * @throws WireFormatException if the peer may not send it; the connection ends
+     * @throws WireFormatException if the frame is not allowed here; the connection is closed
      */
     abstract void onFrame(int version, int type, ByteBuf body);
 
-    /** The peer's event loop turns. */
+    /** Handles a keepalive, which shows that the peer's event loop is running. */
     abstract void onBeat();
 
-    /** Called once. */
+    /** Called once, when the connection closes. */
     abstract void onEnd(String reason);
 
-    /** Something failed that no peer can bring about. */
+    /** Reports a failure that no peer input can cause. */
     abstract void onBug(Throwable bug);
 
     @Override
@@ -152,8 +152,8 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
     }
 
     /**
-     * Where the socket's next bytes go, if a frame was cut short that lacks as many as this or
-     * more. The caller owns it; it is what comes in next.
+     * Returns the buffer for the socket's next read, if a partial frame lacks at least this many
+     * bytes. The caller owns the reference, and passes the buffer in next.
      */
     final @Nullable ByteBuf unfinished(int bytesMin) {
         return isEncrypting() ? null : reader.unfinished(bytesMin);
@@ -173,7 +173,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         reader.stop();
     }
 
-    /** Sends a sealed frame, which this takes over, by TCP. */
+    /** Sends a sealed frame over TCP, taking ownership of it. */
     final void sendFrame(ByteBuf frame) {
         if (ended) {
             frame.release();
@@ -183,7 +183,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** Once a second. */
+    /** Called once a second. */
     void onTick() {
         if (ended) {
             return;
@@ -202,7 +202,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         return ended;
     }
 
-    /** Ends the connection, unless it has ended already. */
+    /** Closes the connection. Idempotent. */
     final void end(String reason) {
         if (!ended) {
             ended = true;
@@ -215,7 +215,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         }
     }
 
-    /** As {@link #end}, with a last frame for the peer to read. */
+    /** Like {@link #end}, but sends a last frame first. */
     final void endAfter(ByteBuf lastFrame, String reason) {
         if (ended) {
             lastFrame.release();

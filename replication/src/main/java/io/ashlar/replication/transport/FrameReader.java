@@ -6,22 +6,25 @@ import io.netty.buffer.ByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of one link into checked frames. Frames are read where the link put them. One that
- * was cut in two goes on in a buffer of the size that its checked header tells.
+ * Splits a link's byte stream into verified frames. Complete frames are read in place. A partial
+ * frame is collected in a buffer sized from its verified header.
  */
 final class FrameReader {
-    /** Takes the frames. */
+    /** Receives the frames. */
     interface Sink {
         /** Largest body that the peer may send now. */
         int bodyBytesMax();
 
-        /** A frame whose checksums and sequence number are right. The body is borrowed. */
+        /**
+         * Handles a frame with valid checksums and sequence number. The body is valid only during
+         * the call.
+         */
         void onCheckedFrame(int version, int type, ByteBuf body);
     }
 
     private final Sink sink;
 
-    /** The beginning of a frame; its capacity is what is due of it. */
+    /** The partial frame. Its capacity is the expected size. */
     private @Nullable ByteBuf partial;
 
     private long frames;
@@ -31,15 +34,15 @@ final class FrameReader {
         this.sink = sink;
     }
 
-    /** How many frames were handed to the sink. */
+    /** Returns the number of frames delivered. */
     long frames() {
         return frames;
     }
 
     /**
-     * Borrows the next bytes.
+     * Consumes the next bytes, without retaining the buffer.
      *
-     * @throws WireFormatException if they are no frame, or the sink throws it
+     * @throws WireFormatException if they are not a valid frame, or the sink throws it
      */
     void read(ByteBuf in) {
         if (in == partial) {
@@ -60,15 +63,15 @@ final class FrameReader {
     }
 
     /**
-     * The buffer of a frame that lacks at least so many bytes, if there is one. The caller owns it,
-     * appends to it, and passes it to {@link #read}.
+     * Returns the buffer of a partial frame that lacks at least this many bytes, or null. The
+     * caller owns the reference, appends to it, and passes it to {@link #read}.
      */
     @Nullable ByteBuf unfinished(int bytesMin) {
         ByteBuf held = partial;
         return held == null || held.writableBytes() < bytesMin ? null : held.retain();
     }
 
-    /** Hands on nothing more, even of the bytes that are being read. */
+    /** Stops delivery, including for the bytes currently being read. */
     void stop() {
         stopped = true;
         if (partial != null) {
@@ -81,7 +84,7 @@ final class FrameReader {
         return ByteBufAllocator.DEFAULT.directBuffer(bytes, bytes);
     }
 
-    /** Hands on the frame that was cut short, once all of it is there. */
+    /** Delivers the partial frame once it is complete. */
     private void takeIfWhole(ByteBuf held) {
         if (held.readableBytes() == PeerFrame.HEADER_BYTES && !held.isWritable()) {
             int due = due(held);
@@ -105,7 +108,10 @@ final class FrameReader {
         return in.readableBytes() >= PeerFrame.HEADER_BYTES && in.readableBytes() >= due(in);
     }
 
-    /** Bytes of the frame at the reader index, or of its header while that is not complete. */
+    /**
+     * Returns the size of the frame at the reader index, or the header size while the header is
+     * incomplete.
+     */
     private int due(ByteBuf in) {
         if (in.readableBytes() < PeerFrame.HEADER_BYTES) {
             return PeerFrame.HEADER_BYTES;
@@ -114,7 +120,7 @@ final class FrameReader {
         return PeerFrame.HEADER_BYTES + PeerFrame.bodyBytes(in);
     }
 
-    /** Hands on a whole frame whose header is right. */
+    /** Delivers a complete frame whose header has been verified. */
     private void take(ByteBuf in) {
         int bodyBytes = PeerFrame.bodyBytes(in);
         int at = in.readerIndex() + PeerFrame.HEADER_BYTES;

@@ -10,20 +10,20 @@ import io.netty.buffer.ByteBufAllocator;
 import java.util.UUID;
 
 /**
- * First frame of a connection: asks for a stream. 39 bytes; this layout never changes, though later
- * versions may append to it. The frame's version is the oldest that the sender speaks.
+ * The first frame of a connection, which requests a stream. 39 bytes; later versions may only
+ * append to this layout. The frame's version is the oldest that the sender supports.
  *
- * @param cluster of the sender
+ * @param cluster the sender's cluster
  * @param from the sender
- * @param to the node that it means to talk to
- * @param lane 0 liveness, 1 data
- * @param stream higher than any that this process asked for before
- * @param versionMax the newest wire version that the sender speaks
+ * @param to the intended recipient
+ * @param lane 0 for liveness, 1 for data
+ * @param stream higher than any stream number that this process requested before
+ * @param versionMax the newest wire version that the sender supports
  */
 record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream, int versionMax) {
     static final int TYPE = 1;
 
-    /** Of this build. */
+    /** Uses this build's newest version. */
     Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream) {
         this(cluster, from, to, lane, stream, PeerFrame.VERSION_MAX);
     }
@@ -58,7 +58,7 @@ record Hello(UUID cluster, ProcessId from, NodeId to, Lane lane, long stream, in
                 cluster, from, to, lane, Wire.readLong(body), readVersionMax(version, body));
     }
 
-    /** Earlier releases speak only the version of their frames, and do not send this field. */
+    /** Earlier releases support only the version of their frames, and do not send this field. */
     static int readVersionMax(int version, ByteBuf body) {
         return body.isReadable() ? Wire.readShort(body) : version;
     }

@@ -5,9 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * The stream stands, and nothing of a former one will be delivered any more. 12 bytes.
+ * Confirms that the stream is established, and that nothing more will be delivered from an earlier
+ * one. 12 bytes.
  *
- * @param accepting the process that took it
+ * @param accepting the accepting process
  * @param versionMax the newest wire version that it decodes
  */
 record HelloAck(ProcessId accepting, int versionMax) {

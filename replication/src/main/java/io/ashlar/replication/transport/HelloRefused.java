@@ -5,10 +5,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * No stream; the connection closes behind it. This layout never changes, and the frame's version
- * says what the accepting process speaks.
+ * Rejects a stream; the connection then closes. This layout never changes, and the frame's version
+ * is one that the accepting process supports.
  *
- * @param reason for a person to read, at most {@link #REASON_BYTES_MAX} bytes in UTF-8
+ * @param reason human-readable, at most {@link #REASON_BYTES_MAX} bytes of UTF-8
  */
 record HelloRefused(String reason) {
     static final int TYPE = 3;

@@ -12,17 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The accepting end of one connection: Hello in, an answer out, then messages to their families. It
- * begins where the listener is, and moves to its peer's home before it answers.
+ * The accepting end of a connection: reads the Hello, replies, then dispatches messages to their
+ * families. It starts on the listener's event loop, and moves to the loop assigned to its peer
+ * before replying.
  *
- * <p>While this process has more to store than it can hold, the data lane is read no more than once
- * a second, so that the peer's queue fills and not this heap; the little keeps the stream alive.
- * What frees memory, the disks, waits for nothing that comes in here.
+ * <p>For backpressure, the data lane is read only once a second while this process has too many
+ * pending writes. The peer's queue then fills instead of this heap, and the occasional read keeps
+ * the stream alive. This cannot deadlock: the disks free the memory without needing any input from
+ * here.
  */
 final class InboundConnection extends FrameDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(InboundConnection.class);
 
-    /** How often is asked whether reading may go on. */
+    /** Poll interval while reading is paused. */
     private static final long HELD_NANOS = 5_000_000L;
 
     private TransportLane lane;
@@ -76,13 +78,13 @@ final class InboundConnection extends FrameDecoder {
         }
     }
 
-    /** A frame that came by UCX. */
+    /** Handles a frame received over UCX. */
     void onUcxFrame(int version, int type, ByteBuf body) {
         try {
             PeerFrame.checkVersion(version);
             lane.deliver(Objects.requireNonNull(peer), type, body);
         } catch (WireFormatException e) {
-            // Not a fault of the link: TCP would bring the same message.
+            // Not a link failure: TCP would deliver the same message.
             end("bad frame: " + e.getMessage());
         }
     }
@@ -93,7 +95,7 @@ final class InboundConnection extends FrameDecoder {
             answer(version, hello);
             return;
         }
-        moving = true; // of no lane until it is there
+        moving = true; // belongs to no lane during the move
         lane.move(
                 this,
                 home,
@@ -108,7 +110,7 @@ final class InboundConnection extends FrameDecoder {
         String refusal = lane.accept(this, version, hello);
         if (refusal.isEmpty()) {
             peer = hello.from();
-            LOG.info("{} stream {} from {} stands", lane.lane(), hello.stream(), hello.from());
+            LOG.info("{} stream {} from {} established", lane.lane(), hello.stream(), hello.from());
             sendFrame(
                     new HelloAck(lane.settings().self(), PeerFrame.VERSION_MAX)
                             .frame(channel().alloc()));
@@ -174,9 +176,9 @@ final class InboundConnection extends FrameDecoder {
     }
 
     /**
-     * The first frame after the Hello: from now on the peer can send by this stream, and what it
-     * wanted to answer before may be lost. Those who wait for an answer must learn of that, though
-     * their own stream never broke.
+     * Handles the first frame after the Hello. Replies that the peer sent before this stream
+     * existed may be lost, so senders that await one are notified, even though their own stream
+     * never broke.
      */
     private void confirm(ProcessId from) {
         if (!confirmed) {

@@ -8,13 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which inbound stream of each node counts. There is one at most; a newer one ends it, on the one
- * thread that also delivers what comes by both, so that nothing of the former can follow
- * (docs/protocol.md, "Streams"). Incarnations rise from process to process of a node: an older one
- * is refused while a newer one's stream stands.
+ * Tracks each node's current inbound stream. A newer stream closes the previous one on the thread
+ * that delivers both, so no older message can follow (docs/protocol.md, "Streams"). A node's
+ * incarnation increases with each process, and an older process is rejected while a newer one is
+ * connected.
  */
 final class InboundStreams {
-    /** Processes of one node whose last stream number is remembered; the oldest are forgotten. */
+    /**
+     * How many of a node's processes have their last stream number recorded. The oldest is evicted.
+     */
     private static final int INCARNATIONS_MAX = 16;
 
     private static final class Node {
@@ -25,7 +27,9 @@ final class InboundStreams {
 
     private final Map<NodeId, Node> nodes = new HashMap<>();
 
-    /** Makes a stream its node's current one, and returns "", or says why not. */
+    /**
+     * Makes a stream its node's current one. Returns "" on success, or the reason for rejecting it.
+     */
     String accept(InboundConnection connection, ProcessId from, long stream) {
         Node node = nodes.computeIfAbsent(from.node(), _ -> new Node());
         Long last = node.lastStream.get(from.incarnation());
@@ -51,7 +55,7 @@ final class InboundStreams {
         return "";
     }
 
-    /** A connection, current or not, has ended. */
+    /** Called when any connection closes. */
     void onEnd(NodeId from, InboundConnection connection) {
         Node node = nodes.get(from);
         if (node != null && node.current == connection) {

@@ -16,7 +16,10 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
     private final InboundConnection connection;
     private @Nullable UcxLink link;
 
-    /** Of the latest attempt. It outlives the link, for its count of delivered messages. */
+    /**
+     * The reader of the latest attempt. It outlives the link, since it counts the delivered
+     * messages.
+     */
     private FrameReader reader = new FrameReader(this);
 
     private int attempt;
@@ -79,7 +82,7 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
         duplicates = reader.frames() - firstRepeated;
     }
 
-    /** Called for each message from TCP: whether UCX has delivered it already. */
+    /** Called for each TCP message. Returns whether UCX has already delivered it. */
     boolean skipsDuplicate() {
         if (isSwitched) {
             throw new WireFormatException("a message by TCP while the stream uses UCX");
@@ -130,9 +133,9 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
     }
 
     /**
-     * Once a second.
+     * Called once a second.
      *
-     * @param wasHeard whether the peer sent something by TCP since the last tick
+     * @param wasHeard whether the peer sent anything over TCP since the last tick
      */
     void onTick(boolean wasHeard) {
         if (link != null && isSwitched && connection.holdsBack()) {

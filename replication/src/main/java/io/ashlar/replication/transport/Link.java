@@ -4,42 +4,47 @@ import io.netty.buffer.ByteBuf;
 import java.net.SocketAddress;
 
 /**
- * What carries frames between two processes: an ordered stream of bytes with flow control. A link
- * belongs to one event loop, which also calls its listener.
+ * An ordered byte stream with flow control that carries frames between two processes. Owned by one
+ * event loop, which also calls its listener.
  */
 sealed interface Link permits TcpLink, UcxLink {
-    /** The user of a link. */
+    /** Receives a link's events. */
     interface Listener {
-        /** Bytes can pass both ways. */
+        /** The link is ready in both directions. */
         void onConnected();
 
-        /** The next bytes, cut anywhere. They are borrowed until this returns. */
+        /**
+         * Delivers the next bytes, split at arbitrary points. They are valid only during the call.
+         */
         void onBytes(ByteBuf bytes);
 
         /** {@link Link#isWritable} may have become true. */
         void onWritable();
 
-        /** The link carries nothing more, and is to be closed. */
+        /** The link has failed and must be closed. */
         void onFailure(String reason);
     }
 
-    /** Starts to connect; the listener gets the outcome. */
+    /** Starts connecting. The listener receives the result. */
     void connect(SocketAddress peer);
 
-    /** False while so much waits that the writer should stop. */
+    /** False while the send buffer is full. */
     boolean isWritable();
 
-    /** Takes over one or more sealed frames, numbers them, and queues them for {@link #flush}. */
+    /**
+     * Takes ownership of one or more sealed frames, numbers them, and queues them for {@link
+     * #flush}.
+     */
     void write(ByteBuf frames);
 
     void flush();
 
-    /** Stops or resumes delivery. While it is stopped, the peer's link fills up. */
+    /** Pauses or resumes delivery. Pausing applies backpressure to the peer. */
     void setReading(boolean isReading);
 
-    /** Delivers a little although delivery is stopped. */
+    /** Performs one read while delivery is paused. */
     void readOnce();
 
-    /** Drops what is not sent yet. */
+    /** Closes the link, dropping unsent data. */
     void close();
 }

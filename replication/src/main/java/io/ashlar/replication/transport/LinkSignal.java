@@ -22,7 +22,7 @@ record LinkSignal(Kind kind, int attempt, long number, byte[] data) {
     static final int BODY_BYTES_MAX = 8 * 1024;
     private static final int TEXT_BYTES_MAX = 512;
 
-    /** The position is the code on the wire. */
+    /** The ordinal is the wire code. */
     enum Kind {
         /** From the sender. Number: its media, as bits. Data: its {@link Ucx#host}. */
         OFFER,
@@ -33,8 +33,8 @@ record LinkSignal(Kind kind, int attempt, long number, byte[] data) {
         /** From the sender: the following messages come by UCX. */
         SWITCH,
         /**
-         * From either: the attempt is over. Data: why. Number, from the sender: the UCX sequence
-         * number of the message that follows by TCP.
+         * From either end: the attempt is over. Data: the reason. Number, from the sender: the UCX
+         * sequence number of the next message sent over TCP.
          */
         CLOSE
     }
@@ -78,6 +78,6 @@ record LinkSignal(Kind kind, int attempt, long number, byte[] data) {
     }
 
     WireFormatException unexpected() {
-        return new WireFormatException("link signal " + kind + " is not due here");
+        return new WireFormatException("link signal " + kind + " is unexpected here");
     }
 }

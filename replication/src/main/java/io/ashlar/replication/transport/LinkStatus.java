@@ -4,13 +4,14 @@ import io.ashlar.common.NodeId;
 import java.util.Optional;
 
 /**
- * What carries the data stream to a node. Counts are since this process first connected to it.
+ * The transport of the data stream to a node. Counters start at this process's first connection to
+ * it.
  *
- * @param medium of UCX; empty while the stream uses TCP
+ * @param medium the UCX medium; empty while the stream uses TCP
  * @param reason why it uses TCP although this node is configured for UCX
- * @param fallbacks how often it went back from UCX to TCP
- * @param tcpBytes of messages that were written to TCP, without those repeated in a fallback
- * @param ucxBytes of messages that were written to UCX
+ * @param fallbacks the number of fallbacks from UCX to TCP
+ * @param tcpBytes message bytes written to TCP, excluding those resent in a fallback
+ * @param ucxBytes message bytes written to UCX
  */
 public record LinkStatus(
         NodeId to,

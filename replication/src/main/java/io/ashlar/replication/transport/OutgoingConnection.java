@@ -8,12 +8,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connecting end of one connection: Hello, HelloAck, then messages out and nothing but beats
- * and link signals back. Messages go by the socket, or by UCX while {@link OutgoingUpgrade} says
- * so.
+ * The connecting end of a connection. After Hello and HelloAck it sends messages, and receives only
+ * keepalives and link signals. Messages go over the socket or over UCX, as {@link OutgoingUpgrade}
+ * decides.
  */
 final class OutgoingConnection extends FrameDecoder {
-    /** Bytes handed to the link in one turn of the loop; then others have theirs. */
+    /** Maximum bytes written to the link per event loop iteration, for fairness. */
     private static final int DRAIN_BYTES_MAX = 4 * 1024 * 1024;
 
     private final OutgoingStream stream;
@@ -69,13 +69,14 @@ final class OutgoingConnection extends FrameDecoder {
             SendQueue opened = stream.newQueue();
             queue = opened;
             stream.onStanding(this, accepting, ack.versionMax(), opened);
-            // Tells the peer at once that answers find this stream (InboundConnection#onBeat).
+            // Notifies the peer immediately that this stream can carry replies
+            // (InboundConnection#onBeat).
             sendFrame(PeerFrame.beat(channel().alloc()));
             upgrade.offer();
         } else if (queue != null && type == LinkSignal.TYPE) {
             upgrade.onSignal(LinkSignal.decode(body));
         } else {
-            throw new WireFormatException("type " + type + " is not due here");
+            throw new WireFormatException("type " + type + " is unexpected here");
         }
     }
 
@@ -113,11 +114,11 @@ final class OutgoingConnection extends FrameDecoder {
         drain();
     }
 
-    /** Moves what waits to the link, as much as it takes, with one flush per batch. */
+    /** Writes queued frames to the link while it is writable, with one flush per batch. */
     void drain() {
         SendQueue from = queue;
         if (draining || from == null) {
-            return; // called from within a flush of our own; that loop goes on by itself
+            return; // reentered from our own flush; the outer loop continues
         }
         draining = true;
         try {

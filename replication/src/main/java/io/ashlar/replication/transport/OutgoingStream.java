@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process's stream to one node by one lane: connects, and connects again, until it is closed.
- * Its state belongs to the lane's event loop; only {@link #send} is for any thread.
+ * This process's stream to one node on one lane. It reconnects until closed. Owned by the lane's
+ * event loop; only {@link #send} may be called from any thread.
  *
  * <pre>
- *   waiting --(back-off over)--> connecting --(HelloAck)--> standing
+ *   waiting --(back-off over)--> connecting --(HelloAck)--> established
  *      ^                              |                         |
  *      +-------(end, any reason)------+-------------------------+
  * </pre>
@@ -35,7 +35,7 @@ final class OutgoingStream {
     private final NodeId to;
     private final LinkUsage usage = new LinkUsage();
 
-    /** Where messages go while a stream stands. Written by the loop. */
+    /** The established stream, or null. Written by the loop. */
     private volatile @Nullable Standing standing;
 
     private @Nullable OutgoingConnection connection;
@@ -44,7 +44,7 @@ final class OutgoingStream {
     private int failures;
     private String lastComplaint = "";
 
-    /** A stream that stands. */
+    /** An established stream. */
     private record Standing(
             ProcessId peer, int versionMax, SendQueue queue, OutgoingConnection connection) {}
 
@@ -53,12 +53,15 @@ final class OutgoingStream {
         this.to = to;
     }
 
-    /** Any thread: whether it would take a frame now. */
+    /** Whether the stream is established. Thread-safe. */
     boolean isStanding() {
         return standing != null;
     }
 
-    /** Any thread. Borrows a sealed frame; false if it will not be sent. */
+    /**
+     * Queues a sealed frame, which the caller still owns. Returns false if it will not be sent.
+     * Thread-safe.
+     */
     boolean send(ByteBuf frame) {
         Standing now = standing;
         if (now == null || PeerFrame.version(frame) > now.versionMax) {
@@ -71,7 +74,7 @@ final class OutgoingStream {
             case OVERFLOW -> {
                 tellLoop(() ->
                         now.connection.end(
-                                "too slow: " + lane.settings().queueBytesMax() + " bytes wait"));
+                                "too slow: " + lane.settings().queueBytesMax() + " bytes queued"));
                 yield false;
             }
         };
@@ -81,7 +84,7 @@ final class OutgoingStream {
         try {
             shard().execute(task);
         } catch (RejectedExecutionException _) {
-            // The transport was closed a moment ago; the queue is or will be released by that.
+            // The transport has just been closed, which releases the queue.
             return false;
         }
         return true;
@@ -99,7 +102,7 @@ final class OutgoingStream {
         return usage;
     }
 
-    /** Empty if this stream is not to use UCX. */
+    /** Empty if this stream must not use UCX. */
     Optional<Ucx> ucx() {
         return lane.ucx();
     }
@@ -140,7 +143,7 @@ final class OutgoingStream {
         }
     }
 
-    /** Name services block, and the lane's thread must not. */
+    /** Resolves on another thread, since DNS lookups block. */
     private void resolve(String host, int port) {
         Thread.ofVirtual()
                 .name("ashlar-resolve-" + host)
@@ -182,9 +185,9 @@ final class OutgoingStream {
 
     void onStanding(OutgoingConnection by, ProcessId peer, int versionMax, SendQueue queue) {
         lastComplaint = "";
-        LOG.info("{} stream to {} stands", lane.lane(), peer);
-        // First the queue, then the news: a family may send from within connected(). Nothing goes
-        // out before the last family knows, since that takes another turn of the loop.
+        LOG.info("{} stream to {} established", lane.lane(), peer);
+        // Publish the queue before notifying, since a family may send from connected(). Nothing is
+        // written until all families are notified, because that takes another loop iteration.
         standing = new Standing(peer, versionMax, queue, by);
         lane.connected(peer);
     }
@@ -212,7 +215,7 @@ final class OutgoingStream {
 
     private void onFailure(String reason) {
         if (!closed && !reason.equals(lastComplaint)) {
-            lastComplaint = reason; // said once, not with every attempt
+            lastComplaint = reason; // logged once, not on every attempt
             LOG.info("{} stream to {} is not up: {}", lane.lane(), to, reason);
         }
         retryLater();
@@ -235,13 +238,13 @@ final class OutgoingStream {
         OutgoingConnection present = connection;
         if (present != null) {
             if (present.isStanding()) {
-                failures = 0; // it stood for a while: the next attempt may come soon
+                failures = 0; // the connection has lasted, so reset the backoff
             }
             present.onTick();
         }
     }
 
-    /** For good. */
+    /** Closes the stream permanently. */
     void close(String reason) {
         closed = true;
         if (retry != null) {

@@ -38,7 +38,7 @@ final class OutgoingUpgrade implements Link.Listener {
     private int attempt;
     private int retryTicks = RETRY_TICKS_MIN;
 
-    /** Until the next offer; 0 if none is planned. */
+    /** Ticks until the next offer, or 0 if none is planned. */
     private int ticksLeft;
 
     private String lastReason = "";
@@ -48,7 +48,7 @@ final class OutgoingUpgrade implements Link.Listener {
         this.stream = stream;
     }
 
-    /** Where messages go now. */
+    /** Returns the link that currently carries messages. */
     Link link() {
         return state == State.UCX ? Objects.requireNonNull(ucxLink) : connection.tcp();
     }
@@ -148,9 +148,9 @@ final class OutgoingUpgrade implements Link.Listener {
     }
 
     /**
-     * Once a second.
+     * Called once a second.
      *
-     * @param wasHeard whether the peer sent something by TCP since the last tick
+     * @param wasHeard whether the peer sent anything over TCP since the last tick
      */
     void onTick(boolean wasHeard) {
         if (ucxLink != null) {

@@ -8,15 +8,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Where nodes listen, as the replicated view knows it now. Asked before every attempt to connect,
- * on the transport's threads: it must not block.
+ * Looks up nodes' addresses in the current view. Called on the transport's threads before every
+ * connection attempt, so it must not block.
  */
 @FunctionalInterface
 public interface PeerAddresses {
     /** The address of a node's lane, resolved or not; empty while it is not known. */
     Optional<InetSocketAddress> address(Lane lane, NodeId node);
 
-    /** Reads them from the nodes' records. */
+    /** Uses the addresses in the nodes' records. */
     static PeerAddresses ofRecords(Function<NodeId, Optional<NodeRecord.Addresses>> records) {
         return (lane, node) ->
                 records.apply(node)
@@ -30,7 +30,7 @@ public interface PeerAddresses {
     /**
      * Parses {@code host:port}, IPv6 hosts in brackets; names are not resolved here.
      *
-     * @throws IllegalArgumentException if it is neither
+     * @throws IllegalArgumentException if the text is malformed
      */
     static InetSocketAddress parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -47,7 +47,7 @@ public interface PeerAddresses {
                     return InetSocketAddress.createUnresolved(host, port);
                 }
             } catch (NumberFormatException _) {
-                // the message below says it better
+                // reported below
             }
         }
         throw new IllegalArgumentException(

@@ -10,10 +10,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * A header of 32 bytes and a body, as the package's description draws it. Static accessors over the
- * buffer: one of these goes by for every message. A frame is sealed where it is made, and stamped
- * with its sequence number on the event loop, where the order is known. One that goes to several
- * peers is made once: each gets a copy, or if it is large a header of its own before the same body.
+ * A 32-byte header and a body; the package description has the layout. Uses static accessors over
+ * the buffer, to avoid an allocation per message. A frame is sealed by the thread that creates it,
+ * and gets its sequence number on the event loop, where the order is known. A frame for several
+ * peers is encoded once: each peer gets a copy or, for a large frame, its own header in front of
+ * the shared body.
  */
 final class PeerFrame {
     static final int MAGIC = 0x4153484C;
@@ -21,7 +22,7 @@ final class PeerFrame {
     static final int VERSION_MAX = FormatVersion.NEWEST.wire();
     static final int HEADER_BYTES = 32;
 
-    /** Types below are the transport's own. */
+    /** Lower types are reserved for the transport. */
     static final int MESSAGE_TYPE_MIN = 16;
 
     static final int MESSAGE_TYPE_MAX = 0xFFFF;
@@ -35,7 +36,10 @@ final class PeerFrame {
     private static final int BODY_CRC_AT = 24;
     private static final int HEADER_CRC_AT = 28;
 
-    /** So short a range is copied for its checksum, since a view of a direct buffer is garbage. */
+    /**
+     * Ranges up to this size are copied for checksumming, since a view of a direct buffer
+     * allocates.
+     */
     private static final int CRC_COPIED_BYTES_MAX = 512;
 
     private static final ThreadLocal<byte[]> CRC_INPUT =
@@ -44,9 +48,9 @@ final class PeerFrame {
     private PeerFrame() {}
 
     /**
-     * Makes a frame of a message, but for its sequence number. The caller owns it.
+     * Encodes a message into a frame, without its sequence number. The caller owns the frame.
      *
-     * @param bodyBytesHint as large as the body probably is
+     * @param bodyBytesHint the expected body size
      */
     static ByteBuf ofMessage(ByteBufAllocator allocator, PeerMessage message, int bodyBytesHint) {
         ByteBuf frame =
@@ -62,7 +66,7 @@ final class PeerFrame {
         }
     }
 
-    /** A sealed frame with a header of its own and the same body. The caller owns both frames. */
+    /** Returns a sealed frame with a new header and the same body. The caller owns both frames. */
     static ByteBuf share(ByteBufAllocator allocator, ByteBuf frame) {
         int bytes = frame.readableBytes();
         ByteBuf header = allocator.directBuffer(HEADER_BYTES).writeBytes(frame, 0, HEADER_BYTES);
@@ -72,20 +76,22 @@ final class PeerFrame {
                 .addComponent(true, frame.retainedSlice(HEADER_BYTES, bytes - HEADER_BYTES));
     }
 
-    /** A sign of life. The caller owns it. */
+    /** Creates a keepalive frame, which the caller owns. */
     static ByteBuf beat(ByteBufAllocator allocator) {
         ByteBuf frame = allocator.directBuffer(HEADER_BYTES).writerIndex(HEADER_BYTES);
         seal(frame, BEAT);
         return frame;
     }
 
-    /** Fills the header of a frame whose body stands behind it, except for the sequence number. */
+    /**
+     * Fills in the header of a frame whose body has been written, except for the sequence number.
+     */
     static void seal(ByteBuf frame, int type) {
         seal(frame, VERSION_MIN, type, 0);
     }
 
     /**
-     * The same.
+     * Seals a frame with an explicit version.
      *
      * @param selfCheckedBytes as in {@link PeerMessage#selfCheckedBytes}
      */
@@ -101,7 +107,7 @@ final class PeerFrame {
         frame.setInt(BODY_CRC_AT, crc(frame, HEADER_BYTES, bodyBytes - selfCheckedBytes));
     }
 
-    /** Gives a sealed frame its place in the stream. */
+    /** Sets a sealed frame's sequence number and header checksum. */
     static void stamp(ByteBuf frame, long sequence) {
         stamp(frame, 0, sequence);
     }
@@ -112,9 +118,9 @@ final class PeerFrame {
     }
 
     /**
-     * Numbers the sealed frames that lie one after another in a buffer.
+     * Numbers consecutive sealed frames in a buffer.
      *
-     * @return the sequence number that follows them
+     * @return the next sequence number
      */
     static long stampAll(ByteBuf frames, long firstSequence) {
         long sequence = firstSequence;
@@ -127,9 +133,9 @@ final class PeerFrame {
     }
 
     /**
-     * Checks the header at the reader index, which does not move.
+     * Verifies the header at the reader index, without advancing it.
      *
-     * @throws WireFormatException saying what is wrong
+     * @throws WireFormatException if it is invalid
      */
     static void checkHeader(ByteBuf in, long sequence, int bodyBytesMax) {
         int at = in.readerIndex();

@@ -6,12 +6,12 @@ import io.netty.channel.RecvByteBufAllocator;
 import io.netty.util.UncheckedBooleanSupplier;
 
 /**
- * Says where a connection's next bytes go: behind the others of a large frame that is under way, so
- * that nobody copies them there; else to a buffer as large as what came lately.
+ * Chooses the buffer for a connection's next read: the buffer of a large partial frame, which
+ * avoids a copy, or else one sized adaptively.
  */
-@SuppressWarnings("deprecation") // Handle, which the interface still asks for
+@SuppressWarnings("deprecation") // Handle, which the interface still requires
 final class ReadBuffers implements RecvByteBufAllocator {
-    /** What lacks less is read with what follows it. */
+    /** A smaller remainder is read together with the following frames. */
     private static final int FRAME_REST_MIN = 16 * 1024;
 
     private final FrameDecoder connection;

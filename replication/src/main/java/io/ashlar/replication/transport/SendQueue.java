@@ -6,43 +6,42 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was sent by one stream and is not in its socket yet: filled by any thread, emptied by the
- * event loop a batch at a time. It says when the loop must be woken: once per batch. The lock is
- * never held around I/O.
+ * The frames of one stream that are not yet written to its socket. Any thread adds, and the event
+ * loop removes in batches; it is woken once per batch. The lock is never held during I/O.
  *
  * <p>Small frames are copied into shared buffers, which is cheaper than a buffer and a write for
  * each. Large ones are not copied.
  */
 final class SendQueue {
-    /** Memory, in bytes, that may wait; a peer that is further behind is cut off. */
+    /** Maximum queued bytes. A peer that falls further behind is disconnected. */
     static final long BYTES_MAX = 64L * 1024 * 1024;
 
-    /** What a waiting buffer costs besides its capacity, in bytes: so that small ones count too. */
+    /** Accounted per buffer in addition to its capacity, so that small buffers count too. */
     private static final int FRAME_OVERHEAD_BYTES = 256;
 
     private static final int COPIED_BYTES_MAX = 9 * 1024;
 
-    /** In a run of small frames, each buffer is so many times as large as the one before. */
+    /** In a run of small frames, each buffer is this many times larger than the previous one. */
     private static final int GROWTH = 4;
 
     private static final int SHARED_BYTES_MIN = 512;
     private static final int SHARED_BYTES_MAX = 64 * 1024;
 
     enum Offer {
-        /** The loop must be told. */
+        /** Queued; the caller must wake the loop. */
         WAKE,
-        /** The loop knows already. */
+        /** Queued; the loop is already awake. */
         QUEUED,
-        /** The stream is gone. */
+        /** The stream is closed. */
         CLOSED,
-        /** This frame was one too many: the queue takes no more. */
+        /** The frame exceeded the limit, and the queue is now closed. */
         OVERFLOW
     }
 
     private final long bytesMax;
     private ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
-    /** The last waiting buffer, if it is one for small frames. */
+    /** The last queued buffer, if it collects small frames. */
     private @Nullable ByteBuf shared;
 
     private long bytes;
@@ -53,7 +52,7 @@ final class SendQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** Adds a sealed frame. It is borrowed, and its body must not change afterwards. */
+    /** Adds a sealed frame. The caller still owns it, but must not modify its body. */
     synchronized Offer offer(ByteBuf frame) {
         if (closed) {
             return Offer.CLOSED;
@@ -92,7 +91,7 @@ final class SendQueue {
     }
 
     /**
-     * Swaps all that waits for an empty queue. If nothing waits, the next {@link #offer} asks for
+     * Swaps the queued buffers for an empty queue. If there are none, the next {@link #offer} wakes
      * the loop again.
      */
     synchronized ArrayDeque<ByteBuf> take(ArrayDeque<ByteBuf> empty) {
@@ -106,12 +105,12 @@ final class SendQueue {
         return taken;
     }
 
-    /** Frames of this cost, in sum, are with the socket now. */
+    /** Accounts for frames, of this total cost, that were written to the socket. */
     synchronized void onWritten(long cost) {
         bytes -= cost;
     }
 
-    /** Takes no more, and drops what waits. */
+    /** Closes the queue and drops its contents. */
     void close() {
         ArrayDeque<ByteBuf> dropped;
         synchronized (this) {

@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A fixed set of shards, each with an event loop and a thread of its own. Several shards of a
- * node's parts may be the same one, and sockets may be served there, too: what passes between those
- * takes no change of thread.
+ * A fixed set of shards, each with its own event loop and thread. A node's components and its
+ * sockets may share a shard, which avoids thread handoffs between them.
  */
 public final class Shards implements AutoCloseable {
     private final EventLoopGroup loops;
@@ -23,51 +22,51 @@ public final class Shards implements AutoCloseable {
         this.shards = List.copyOf(shards);
     }
 
-    /** Shards where an uncaught exception halts the process. */
+    /** Creates shards on which an uncaught exception halts the process. */
     public static Shards create(int count, String namePrefix) {
         return create(count, namePrefix, EventLoopShard::haltOnBug);
     }
 
     /**
-     * Shards on threads {@code namePrefix-0}, {@code namePrefix-1} and so on.
+     * Creates shards on threads named {@code namePrefix-0}, {@code namePrefix-1} and so on.
      *
-     * @param onBug gets what a task throws, on the shard
+     * @param onBug receives a task's exception, on the shard
      */
     public static Shards create(int count, String namePrefix, Consumer<Throwable> onBug) {
         Check.argument(count > 0, "%s shards", count);
         EventLoopGroup loops = EventLoops.create(count, namePrefix);
         List<EventLoopShard> shards = new ArrayList<>(count);
         for (EventExecutor loop : loops) {
-            loop.execute(() -> {}); // starts its thread, so that the names count as the shards do
+            loop.execute(
+                    () -> {}); // starts the thread now, so that thread names follow shard order
             shards.add(new EventLoopShard((EventLoop) loop, onBug));
         }
         return new Shards(loops, shards);
     }
 
-    /** By index, 0-based. */
     public EventLoopShard get(int index) {
         return shards.get(index);
     }
 
-    /** All of them, in order of index. */
+    /** Returns all shards in index order. */
     public List<EventLoopShard> all() {
         return shards;
     }
 
-    /** Their loops, for sockets that may be served by any of them. */
+    /** Returns the loops, for sockets that any of them may serve. */
     public EventLoopGroup loops() {
         return loops;
     }
 
-    /** The listening sockets that these loops serve. */
+    /** Returns the server channel type for these loops. */
     public Class<? extends ServerChannel> listenerType() {
         return EventLoops.listenerType();
     }
 
     /**
-     * Runs what was already given to the shards, then ends their threads; timers that are not due
-     * are dropped. Whoever gives tasks to the shards is to be closed first: later ones are rejected
-     * with an exception. Not to be called on a shard.
+     * Runs the queued tasks, then stops the threads. Pending timers are dropped. Close all
+     * producers of tasks first, since later tasks are rejected with an exception. Must not be
+     * called on a shard.
      */
     @Override
     public void close() {

@@ -55,7 +55,7 @@ final class TcpLink implements Link {
         channel.read();
     }
 
-    /** Closes once a last frame is sent. */
+    /** Sends a last frame, then closes. */
     void closeAfter(ByteBuf frame) {
         PeerFrame.stamp(frame, nextSequence++);
         channel.writeAndFlush(frame).addListener(_ -> close());

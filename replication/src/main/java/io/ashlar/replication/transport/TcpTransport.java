@@ -24,18 +24,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport between nodes. Every stream is a TCP connection; the messages of a data stream move
- * to UCX if both ends can use it, and back if that fails. Each lane has a port and connections of
- * its own. A peer's connections of a lane are served by one event loop, its home; peers are spread
- * over the loops. Families are called by a peer's home for what comes from it, and must not block
- * it; what this process sends to itself is handed to them at once, by whoever sends it.
- * Incarnations of one node must rise from process to process.
+ * The transport between nodes. Every stream is a TCP connection. A data stream's messages move to
+ * UCX if both ends support it, and fall back to TCP on failure. Each lane has its own port and
+ * connections. A peer's connections on a lane are all served by one event loop, its home, and peers
+ * are spread over the loops. Families are called on the peer's home loop and must not block.
+ * Messages to this process itself are delivered synchronously on the sending thread. A node's
+ * incarnation must increase with each process.
  *
- * <p>A stream that breaks is set up again after 25 to 500 ms. A peer that shows no sign of life for
- * 5 s, or lets 64 MiB wait, loses its stream.
+ * <p>A broken stream reconnects after 25 to 500 ms. A stream is closed if the peer sends nothing
+ * for 5 s, or if 64 MiB are queued for it.
  */
 public final class TcpTransport implements PeerTransport, AutoCloseable {
-    /** How large bodies of a type were lately; by type modulo its length, a guess and no more. */
+    /** Size of the table of recent body sizes, which is indexed by type modulo this size. */
     private static final int HINTS = 256;
 
     private static final int HINT_BYTES_MIN = 96;
@@ -46,7 +46,8 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     private final InetSocketAddress dataAddress;
     private final InetSocketAddress livenessAddress;
     private final Map<Lane, List<MessageFamily>> registered = new EnumMap<>(Lane.class);
-    private final int[] bodyBytesHint = new int[HINTS]; // racy on purpose: only ever a guess
+    private final int[] bodyBytesHint =
+            new int[HINTS]; // unsynchronized on purpose: the values are only hints
     private Set<NodeId> peers = Set.of();
     private boolean isLivenessSuspended;
     private boolean closed;
@@ -54,9 +55,9 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     private volatile @Nullable Started started;
 
     /**
-     * What there is from the start to the end.
+     * The state between start and close.
      *
-     * @param data a part for each of the loops
+     * @param data one lane instance per data loop
      */
     private record Started(
             Families dataFamilies,
@@ -78,21 +79,21 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * A transport that stands still until {@link #start}.
+     * Creates a transport, which is inactive until {@link #start}.
      *
-     * @param dataLoops serve the data lane, and may serve other things; whoever made them ends
-     *     them, after this
-     * @param livenessLoop serves the liveness lane, and nothing that could hold it up
-     * @param dataAddress where the data lane listens; port 0 takes any
-     * @param livenessAddress the same for the liveness lane
-     * @param addresses where the other nodes listen
-     * @param random for jitter; safe for use by several threads
-     * @param onBug gets what a family throws, on the calling thread; in production {@link
+     * @param dataLoops serve the data lane, and may be shared; the caller shuts them down after
+     *     closing this
+     * @param livenessLoop serves the liveness lane, and must run nothing that could delay it
+     * @param dataAddress the data lane's listen address; port 0 picks a free port
+     * @param livenessAddress the liveness lane's listen address
+     * @param addresses the other nodes' addresses
+     * @param random for jitter; must be thread-safe
+     * @param onBug receives a family's exception, on the calling thread; in production {@link
      *     EventLoopShard#haltOnBug}
-     * @param isLaden whether so much of what came in waits for the disks that peers are to wait;
-     *     the data lane is read slowly then. Asked often, by several threads
+     * @param isLaden whether so many writes are pending that the data lane must apply backpressure;
+     *     called frequently, from several threads
      * @param tls empty if the cluster is open
-     * @param ucx empty for TCP only; whoever opened it closes it, after this
+     * @param ucx empty for TCP only; the caller closes it after closing this
      */
     public TcpTransport(
             ProcessId self,
@@ -173,14 +174,14 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * Listens on both lanes, and begins to connect.
+     * Listens on both lanes and starts connecting.
      *
-     * @throws IllegalStateException if a port is in use or an address not this host's; the message
-     *     says which, and what to do. Nothing is left behind then
+     * @throws IllegalStateException if a port is in use or an address is not local, with the
+     *     remedy; the transport is then closed
      */
     public void start() {
-        // All parts stand before any hears from a peer, whose message may lead to one on another
-        // lane. Nothing waits for a loop under the lock: a family may call in here.
+        // Create all lanes before listening, since a message on one may trigger a send on another.
+        // Never wait for a loop under the lock: a family may call into this class.
         Started parts;
         synchronized (this) {
             Check.argument(started == null && !closed, "a transport starts once");
@@ -219,13 +220,16 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         return new Started(data, liveness, List.copyOf(parts), only.getFirst());
     }
 
-    /** Which of the data loops serves a peer. Ids are mostly dense: so each has as many. */
+    /**
+     * Returns the index of a peer's data loop. Node ids are mostly dense, so the loops are evenly
+     * loaded.
+     */
     private int homeOf(NodeId peer) {
         int place = peer.value() > self().node().value() ? peer.value() - 1 : peer.value();
         return place % dataLoops.size();
     }
 
-    /** Where a lane listens. */
+    /** Returns a lane's listen address. */
     public synchronized InetSocketAddress address(Lane lane) {
         InetSocketAddress address = addresses.get(lane);
         if (address == null) {
@@ -234,7 +238,9 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         return address;
     }
 
-    /** What the outgoing data streams that stand are carried by, in order of node. Any thread. */
+    /**
+     * Returns the status of the established outgoing data streams, ordered by node. Thread-safe.
+     */
     public List<LinkStatus> links() {
         Started parts = started;
         return parts == null
@@ -246,8 +252,8 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
     }
 
     /**
-     * The nodes to keep streams to, in place of those given before; this one itself does not
-     * matter. Streams to others end. Any thread, before or after the start.
+     * Replaces the set of nodes to connect to, ignoring this node. Streams to other nodes are
+     * closed. May be called from any thread, before or after the start.
      */
     public synchronized void peers(Collection<NodeId> nodes) {
         peers = Set.copyOf(nodes);
@@ -256,7 +262,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
 
     /**
      * Closes or reopens this process's outgoing liveness streams. While they are closed it sends no
-     * beacons, answers or tickets, so its peers take over its roles. Any thread.
+     * heartbeats, replies or tickets, so its peers take over its roles. Any thread.
      */
     public synchronized void suspendLiveness(boolean isSuspended) {
         isLivenessSuspended = isSuspended;
@@ -333,7 +339,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         };
     }
 
-    /** On the calling thread, so that the loops have less to do. */
+    /** Encodes on the calling thread, to offload the event loops. */
     private ByteBuf encode(PeerMessage message) {
         int hintAt = message.type() & (HINTS - 1);
         ByteBuf frame =
@@ -345,7 +351,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         return frame;
     }
 
-    /** Ends all streams; nothing is sent any more. Not to be called on one of the loops. */
+    /** Closes all streams. Must not be called on one of the loops. */
     @Override
     public void close() {
         Started parts;

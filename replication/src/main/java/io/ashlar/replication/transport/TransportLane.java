@@ -33,15 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lane's connections, both ways, to the peers whose home an event loop is. All that one peer
- * sends and is sent by a lane passes that one loop: this makes the order of an old and a new stream
- * total, and lets families count on one calling thread for each peer. State belongs to the loop,
- * except where a field says otherwise.
+ * One lane's inbound and outbound connections for the peers assigned to one event loop. All of a
+ * peer's traffic on the lane passes through that loop. This totally orders an old and a new stream,
+ * and gives families one calling thread per peer. State is owned by the loop unless noted.
  */
 final class TransportLane {
     private static final Logger LOG = LoggerFactory.getLogger(TransportLane.class);
 
-    /** Connections accepted at one time by one loop; nodes need one each. */
+    /** Maximum inbound connections per loop. Each node needs one. */
     private static final int INBOUND_CONNECTIONS_MAX = 1024;
 
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -74,13 +73,13 @@ final class TransportLane {
 
     private final InboundStreams inbound = new InboundStreams();
     private final Set<InboundConnection> inboundConnections = new LinkedHashSet<>();
-    private @Nullable Channel listener; // of the thread that starts and closes the transport
+    private @Nullable Channel listener; // owned by the thread that starts and closes the transport
     private long lastStream;
     private boolean closed;
 
     /**
-     * @param shard whose loop serves it; whoever made it ends it
-     * @param home which part of the lane has a peer's connections; this one or another
+     * @param shard the loop that serves it, which its creator shuts down
+     * @param home returns the lane instance that serves a peer
      */
     TransportLane(
             Lane lane,
@@ -109,22 +108,21 @@ final class TransportLane {
         return lane == Lane.DATA ? settings.ucx() : Optional.empty();
     }
 
-    /** Any thread: the outgoing streams that stand. */
+    /** Returns the status of the established outgoing streams. Thread-safe. */
     Stream<LinkStatus> links() {
         return outgoing.values().stream()
                 .filter(OutgoingStream::isStanding)
                 .map(stream -> stream.usage().status(stream.to()));
     }
 
-    /** The loop, where what a task throws is not lost. */
     EventLoopShard shard() {
         return shard;
     }
 
     /**
-     * Any thread, once.
+     * Starts listening. Called once, from any thread.
      *
-     * @throws IllegalStateException if the address cannot be had, with what to do
+     * @throws IllegalStateException if the address cannot be bound, with the remedy
      */
     InetSocketAddress listen(InetSocketAddress address) {
         ChannelFuture bound =
@@ -183,7 +181,7 @@ final class TransportLane {
         }
     }
 
-    /** Whether there is room for another connection; then it is in. */
+    /** Registers a connection. Returns false if the lane is closed or full. */
     private boolean take(InboundConnection connection) {
         return !closed
                 && inboundConnections.size() < INBOUND_CONNECTIONS_MAX
@@ -191,18 +189,18 @@ final class TransportLane {
     }
 
     /**
-     * Which part of the lane a peer's connection belongs to: nothing of a former stream can follow
-     * a new one, since both pass the same loop.
+     * Returns the lane instance that serves a peer. No message of an old stream can follow a new
+     * one, since both pass through the same loop.
      */
     TransportLane home(NodeId peer) {
         return home.apply(peer);
     }
 
     /**
-     * Moves a connection that has said whose it is to another part of the lane. It reads nothing
-     * meanwhile, and its peer sends nothing before it is answered.
+     * Moves a connection to its peer's loop after the Hello. Nothing is read during the move, and
+     * the peer sends nothing until it gets the reply.
      *
-     * @param then runs on the other loop, if the connection is still open
+     * @param then runs on the target loop, if the connection is still open
      */
     void move(InboundConnection connection, TransportLane to, Runnable then) {
         Channel channel = connection.channel();
@@ -224,7 +222,7 @@ final class TransportLane {
                                 }));
     }
 
-    /** Gives a handler a socket that is not connected yet. */
+    /** Creates an unconnected socket for a handler. */
     ChannelFuture open(OutgoingConnection connection) {
         return new Bootstrap()
                 .group(loop)
@@ -253,20 +251,18 @@ final class TransportLane {
                                 new AdaptiveRecvByteBufAllocator(
                                         READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX)));
         if (EventLoops.EPOLL) {
-            // What was sent to a host that lost its power is not acknowledged any more; without
-            // this the kernel tries for a quarter of an hour. Beats find it too, but later.
+            // Without this, the kernel retransmits to a powered-off host for 15 minutes. Keepalives
+            // also detect that, but later.
             channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, USER_TIMEOUT_MILLIS);
         }
     }
 
-    /** Any thread: begins to count how long peers are silent. */
+    /** Starts the idle timer. Thread-safe. */
     void start() {
         shard.schedule(TICK_NANOS, this::tick);
     }
 
-    /**
-     * Any thread: the nodes to keep streams to, instead of the former ones; others' are left out.
-     */
+    /** Replaces the set of peers, ignoring those assigned to other loops. Thread-safe. */
     void peers(Collection<NodeId> nodes) {
         Set<NodeId> wanted = Set.copyOf(nodes);
         shard.execute(() -> {
@@ -297,7 +293,7 @@ final class TransportLane {
         }
     }
 
-    /** Any thread: the stream to a node, if it is to be had. */
+    /** Returns the stream to a node, or null. Thread-safe. */
     @Nullable OutgoingStream stream(NodeId to) {
         return outgoing.get(to);
     }
@@ -306,7 +302,7 @@ final class TransportLane {
         return ++lastStream;
     }
 
-    /** Whether a Hello leads to a stream: "", or why not, for the person who reads it there. */
+    /** Validates a Hello. Returns "" if the stream is accepted, or a reason for the peer's log. */
     String accept(InboundConnection connection, int version, Hello hello) {
         ProcessId self = settings.self();
         boolean isTooOld = hello.versionMax() < PeerFrame.VERSION_MIN;
@@ -347,15 +343,15 @@ final class TransportLane {
     }
 
     /**
-     * Hands a message to its family.
+     * Dispatches a message to its family.
      *
-     * @throws WireFormatException if it is none; whoever sent it is not to be listened to any more
+     * @throws WireFormatException if it is malformed; the connection must then be closed
      */
     void deliver(ProcessId from, int type, ByteBuf body) {
         families.deliver(from, type, body);
     }
 
-    /** The other direction is new: what was asked of the peer may remain without an answer. */
+    /** The peer's stream is new, so replies to earlier requests may have been lost. */
     void onAnswersLost(ProcessId peer) {
         OutgoingStream stream = outgoing.get(peer.node());
         if (stream != null && stream.isStandingTo(peer)) {
@@ -376,7 +372,7 @@ final class TransportLane {
         if (closed) {
             return;
         }
-        shard.schedule(TICK_NANOS, this::tick); // from now: a late tick is not made up for
+        shard.schedule(TICK_NANOS, this::tick); // relative to now: late ticks are not made up
         for (OutgoingStream stream : outgoing.values()) {
             stream.onTick();
         }
@@ -385,16 +381,16 @@ final class TransportLane {
         }
     }
 
-    /** Ends every stream and tells the families. Not to be called on the loop. */
+    /** Closes every stream and notifies the families. Must not be called on the loop. */
     void close() {
         loop.submit(
                         () -> {
                             closed = true;
                             for (NodeId node : List.copyOf(outgoing.keySet())) {
-                                close(node, "this process stops");
+                                close(node, "this process is shutting down");
                             }
                             for (InboundConnection connection : List.copyOf(inboundConnections)) {
-                                connection.end("this process stops");
+                                connection.end("this process is shutting down");
                             }
                         })
                 .awaitUninterruptibly();

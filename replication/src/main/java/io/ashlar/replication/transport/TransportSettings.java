@@ -8,13 +8,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * What both lanes of a transport share.
+ * The settings that both lanes share.
  *
- * @param random for the jitter between attempts to connect; used by several threads
- * @param onBug gets what a {@link io.ashlar.replication.MessageFamily} throws
- * @param queueBytesMax memory that may wait for one stream
- * @param isLaden whether what has come in already is as much as this process can hold; asked often,
- *     by several threads
+ * @param random for reconnect jitter; must be thread-safe
+ * @param onBug receives exceptions from a {@link io.ashlar.replication.MessageFamily}
+ * @param queueBytesMax maximum queued bytes per stream
+ * @param isLaden whether the data lane must apply backpressure; called frequently, from several
+ *     threads
  * @param tls empty if the cluster is open
  * @param ucx empty if this process uses TCP only
  */

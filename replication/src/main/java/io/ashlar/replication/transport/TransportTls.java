@@ -111,7 +111,10 @@ public final class TransportTls {
             this.handler = handler;
         }
 
-        /** Why the peer may not act as {@code node}; call it once a frame has arrived. */
+        /**
+         * Returns why the peer may not act as {@code node}, or empty. Call it after a frame has
+         * arrived.
+         */
         Optional<String> authorize(NodeId node) {
             peer = NodeIdentity.ofPeer(handler.engine().getSession());
             if (peer.isEmpty()) {
@@ -126,7 +129,7 @@ public final class TransportTls {
             return revocation();
         }
 
-        /** Why a peer that was authorized is no longer. */
+        /** Returns why a previously authorized peer has been revoked, or empty. */
         Optional<String> revocation() {
             return peer.flatMap(membership::refusal);
         }

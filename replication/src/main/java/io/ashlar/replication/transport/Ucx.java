@@ -23,7 +23,7 @@ public final class Ucx implements AutoCloseable {
     static final String NOT_ENCRYPTING =
             "UCX does not encrypt, so both nodes need 'encryptData: false'";
 
-    /** What UCX moves the bytes over. */
+    /** A UCX transport medium. */
     public enum Medium {
         /** Shared memory. */
         SHM,
@@ -121,7 +121,7 @@ public final class Ucx implements AutoCloseable {
         }
     }
 
-    /** The network namespace counts because UCX wakes a peer through an abstract Unix socket. */
+    /** The network namespace matters because UCX wakes a peer through an abstract Unix socket. */
     private static String thisHost() {
         try {
             StringBuilder host =
@@ -148,7 +148,7 @@ public final class Ucx implements AutoCloseable {
     }
 
     /**
-     * The best medium that both ends have.
+     * Returns the best medium that both ends support.
      *
      * @throws Unavailable if there is none
      */

@@ -34,7 +34,7 @@ final class UcxLibrary {
                     Map.entry("UCX_VFS_ENABLE", "n"),
                     Map.entry("UCX_WARN_UNUSED_ENV_VARS", "n"),
                     // A segment fits one buffer, and a window fits the queue: UCX can only poll
-                    // for room in it.
+                    // for free space in it.
                     Map.entry(
                             "UCX_SYSV_SEG_SIZE", Integer.toString(UcxLink.SEGMENT_BYTES_MAX + 256)),
                     Map.entry("UCX_SYSV_FIFO_SIZE", "64"),
@@ -149,7 +149,7 @@ final class UcxLibrary {
         }
     }
 
-    /** Memory that UCX lends to a callback. */
+    /** Wraps memory that is valid only during a UCX callback. */
     static ByteBuffer view(long address, long bytes) {
         return MemorySegment.ofAddress(address).reinterpret(bytes).asByteBuffer();
     }

@@ -31,10 +31,13 @@ final class UcxLink implements Link, UcxWorker.Listener {
 
     private static final int SEGMENTS_PER_ACKNOWLEDGEMENT = 12;
 
-    /** Bytes that may wait for the window. */
+    /** Maximum bytes queued behind the window. */
     private static final int BACKLOG_BYTES_MAX = 256 * 1024;
 
-    /** Ticks in a row in which the peer is heard by TCP and not by UCX; then UCX has failed. */
+    /**
+     * UCX has failed after this many consecutive ticks with traffic from the peer on TCP but none
+     * on UCX.
+     */
     private static final int MISSED_TICKS_MAX = 2;
 
     private static final int CONNECT_TICKS_MAX = 5;
@@ -61,7 +64,7 @@ final class UcxLink implements Link, UcxWorker.Listener {
     private final ArrayDeque<Retained> inFlight = new ArrayDeque<>();
     private final ArrayDeque<Retained> backlog = new ArrayDeque<>();
 
-    /** Copies of the segments that came while delivery was stopped; at most a window. */
+    /** Copies of the segments received while delivery was paused; at most one window. */
     private final ArrayDeque<ByteBuf> held = new ArrayDeque<>();
 
     private long backlogBytes;
@@ -95,7 +98,7 @@ final class UcxLink implements Link, UcxWorker.Listener {
     }
 
     /**
-     * The end that writes.
+     * Creates the sending end.
      *
      * @throws Ucx.Unavailable if UCX lacks the resources
      */
@@ -104,7 +107,7 @@ final class UcxLink implements Link, UcxWorker.Listener {
         return new UcxLink(ucx, medium, shard, listener, true);
     }
 
-    /** The same for the end that reads. It starts with delivery stopped. */
+    /** Creates the receiving end, with delivery paused. */
     static UcxLink receiving(
             Ucx ucx, Ucx.Medium medium, EventLoopShard shard, Link.Listener listener) {
         return new UcxLink(ucx, medium, shard, listener, false);
@@ -114,7 +117,7 @@ final class UcxLink implements Link, UcxWorker.Listener {
         return medium;
     }
 
-    /** What the peer connects to. */
+    /** Returns the address for the peer to connect to. */
     byte[] address() {
         return worker.address();
     }
@@ -171,7 +174,7 @@ final class UcxLink implements Link, UcxWorker.Listener {
         while (slot.hasRemaining() && !backlog.isEmpty()) {
             Retained next = backlog.getFirst();
             int bytes = Math.min(slot.remaining(), next.frames.writerIndex() - next.copiedBytes);
-            // Views of their own: another loop may be reading the same body for another peer.
+            // Use separate views: another loop may be reading the same body for another peer.
             for (ByteBuffer part : next.frames.nioBuffers(next.copiedBytes, bytes)) {
                 slot.put(part);
             }

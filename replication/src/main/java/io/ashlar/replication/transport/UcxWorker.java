@@ -38,16 +38,19 @@ import org.slf4j.LoggerFactory;
  * event descriptor together with its sockets.
  *
  * <p>Each link has a worker of its own: all senders to a worker share one queue in shared memory,
- * which a sender that is killed while it writes blocks for good.
+ * and a sender that is killed in mid-write blocks that queue permanently.
  */
 final class UcxWorker implements EpollIoHandle {
     private static final Logger LOG = LoggerFactory.getLogger(UcxWorker.class);
     private static final int MESSAGE_ID = 1;
 
-    /** Calls to UCX's progress in one turn of the loop; then others have theirs. */
+    /** Maximum UCX progress calls per event loop iteration, for fairness. */
     private static final int PROGRESS_CALLS_MAX = 4;
 
-    /** Turns without progress in which UCX refuses to wait; then a timer takes over. */
+    /**
+     * After this many iterations in which UCX is busy but makes no progress, a timer polls it
+     * instead.
+     */
     private static final int BUSY_TURNS_MAX = 64;
 
     private static final long BUSY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -58,10 +61,10 @@ final class UcxWorker implements EpollIoHandle {
         /** The message is valid until this returns. */
         void onMessage(ByteBuffer message);
 
-        /** Messages may have come, or slots become free. */
+        /** Messages may have arrived, or slots become free. */
         void onProgress();
 
-        /** Called at most once, by a task of its own. */
+        /** Called at most once, in a separate task. */
         void onFailure(String reason);
     }
 
@@ -177,7 +180,7 @@ final class UcxWorker implements EpollIoHandle {
         return shard;
     }
 
-    /** How often the loop has served this worker. */
+    /** Returns how many times the loop has served this worker. */
     long turns() {
         return turns;
     }
@@ -269,7 +272,7 @@ final class UcxWorker implements EpollIoHandle {
         } else if (status != UcsConstants.STATUS.UCS_ERR_BUSY) {
             fail("UCX cannot wait for events: status " + status);
         } else if (!isArmPending) {
-            // Scheduled, not executed: the loop looks at its sockets before a timer.
+            // Scheduled, not executed: the loop polls its sockets before it runs a timer.
             isArmPending = true;
             shard.schedule(++busyTurns > BUSY_TURNS_MAX ? BUSY_DELAY_NANOS : 0, armTask);
         }
@@ -316,7 +319,7 @@ final class UcxWorker implements EpollIoHandle {
         return UcsConstants.STATUS.UCS_OK;
     }
 
-    /** Stops sending and receiving, and tells the listener. */
+    /** Stops sending and receiving, and notifies the listener. */
     void fail(String reason) {
         if (!failed && !closed) {
             failed = true;

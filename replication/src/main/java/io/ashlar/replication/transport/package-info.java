@@ -2,9 +2,9 @@
  * The nodes' own protocol over TCP and UCX: numbered streams of checksummed frames
  * (docs/protocol.md, "Streams"), and the event loops that serve as shards.
  *
- * <p>A request's way: {@code TcpTransport.send}, {@code TransportLane}, {@code OutgoingStream},
- * {@code SendQueue}, {@code OutgoingConnection}, a {@code Link}; at the receiver {@code
- * FrameReader}, {@code InboundConnection}, {@code MessageFamily.receive}.
+ * <p>The path of a message: {@code TcpTransport.send}, {@code TransportLane}, {@code
+ * OutgoingStream}, {@code SendQueue}, {@code OutgoingConnection}, a {@code Link}; at the receiver
+ * {@code FrameReader}, {@code InboundConnection}, {@code MessageFamily.receive}.
  *
  * <h2>Frame</h2>
  *
@@ -24,7 +24,7 @@
  * </pre>
  *
  * <p>The header, Hello and HelloRefused keep their layout in all versions, so that nodes of
- * different versions can tell each other why they do not talk. Hello and HelloAck name the newest
+ * different versions can report why they are incompatible. Hello and HelloAck name the newest
  * version of each end, and a stream carries no message that is newer than its receiver.
  *
  * <h2>Message types</h2>
@@ -34,11 +34,11 @@
  * <tr><th>type</th><th>name</th><th>direction</th><th>class</th></tr>
  * <tr><td>1</td><td>Hello</td><td>connecting to accepting process, first frame</td>
  *     <td>{@code Hello}</td></tr>
- * <tr><td>2</td><td>HelloAck</td><td>accepting to connecting process: the stream stands</td>
+ * <tr><td>2</td><td>HelloAck</td><td>accepting to connecting process: the stream is established</td>
  *     <td>{@code HelloAck}</td></tr>
  * <tr><td>3</td><td>HelloRefused</td><td>accepting to connecting process, then it closes</td>
  *     <td>{@code HelloRefused}</td></tr>
- * <tr><td>4</td><td>Beat</td><td>both, once a second, no body: the sender's event loop turns</td>
+ * <tr><td>4</td><td>Beat</td><td>both, once a second, no body: a keepalive</td>
  *     <td>{@code Frame#beat}</td></tr>
  * <tr><td>5</td><td>LinkSignal</td><td>both: moves the messages to UCX and back</td>
  *     <td>{@code LinkSignal}</td></tr>
@@ -48,10 +48,9 @@
  *     package lists its own</td></tr>
  * </table>
  *
- * <p>A stream carries messages one way only; answers come by the other process's own stream. So
- * when the stream from a peer is a new one, families are told as if the stream to it had broken
- * too: the peer may have had an answer and nowhere to send it. It says by its first Beat that it
- * has.
+ * <p>A stream carries messages one way only; replies use the peer's own stream. When a peer's
+ * stream is new, families are therefore notified as if the stream to it had broken too, since the
+ * peer may have dropped replies meanwhile. Its first Beat signals that it can send again.
  */
 @NullMarked
 package io.ashlar.replication.transport;

@@ -17,22 +17,22 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/**
- * Encodings of the values that messages share. Values out of their types' limits are refused as bad
- * format.
- */
+/** Encodes the values that messages share. Out-of-range values are rejected as format errors. */
 public final class Codec {
-    /** Most log entries or ranges in one message. */
+    /** Maximum log entries or ranges per message. */
     public static final int ENTRIES_MAX = 16_384;
 
     private static final int CHUNK_ID_BYTES = 24;
     private static final int RANGE_BYTES = CHUNK_ID_BYTES + 8;
     private static final int ENTRY_BYTES = 17 + RANGE_BYTES;
 
-    /** Set in an entry's kind if its marks follow it: their count in a byte, then they. */
+    /** Flag in an entry's kind: compare marks follow, preceded by a one-byte count. */
     private static final int MARKED = 0x80;
 
-    /** Set in the kind of an entry that may be cached where it is sent; told of no others. */
+    /**
+     * Flag in an entry's kind: the receiver may acknowledge it without fsync. Not set in entry
+     * lists.
+     */
     private static final int CACHED = 0x40;
 
     private static final int KIND_AT = 16;
@@ -119,7 +119,7 @@ public final class Codec {
         return readEntry(in, false);
     }
 
-    /** Whether the entry that follows may be cached. */
+    /** Whether the next entry has the {@code CACHED} flag. */
     static boolean mayBeCached(ByteBuf in) {
         Wire.need(in, ENTRY_BYTES);
         return (in.getByte(in.readerIndex() + KIND_AT) & CACHED) != 0;
@@ -184,8 +184,8 @@ public final class Codec {
     }
 
     /**
-     * The same with a map of the blocks that have data; of the others a second one tells which are
-     * absent, if any are. Then the count is negative.
+     * Writes blocks with a bitmap of those that have data. If any are absent, the count is negative
+     * and a second bitmap marks them.
      */
     static void writeSparse(ByteBuf out, Blocks blocks) {
         byte[] set = new byte[mapBytes(blocks.count())];

@@ -9,7 +9,7 @@ import io.ashlar.replication.PgRequest;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Spares a member the data of a write that it has itself forwarded to the primary
+ * Avoids sending a write's data back to the member that forwarded it to the primary
  * (docs/protocol.md, "Forwarded writes").
  */
 public sealed interface ForwardMessage extends GroupMessage {
@@ -54,7 +54,7 @@ public sealed interface ForwardMessage extends GroupMessage {
                     && write.data().length() == entry.range().count() * Sizes.BLOCK_BYTES;
         }
 
-        /** The message that this one stands for, given a write that {@link #matches}. */
+        /** Returns the equivalent Prepare, given a write that {@link #matches}. */
         public Prepare with(PgRequest.Write write) {
             Blocks blocks = new Blocks(write.data(), write.checksums());
             return new Prepare(

@@ -40,17 +40,16 @@ public sealed interface GroupMessage extends PeerMessage
     int FIRST_TYPE = 0x0101;
     int LAST_TYPE = ScrubMessage.LAST_TYPE;
 
-    /** The group that it is for. */
     PgId pg();
 
     /**
-     * An entry to hold. The data's checksums are verified by the receiver.
+     * Replicates an entry. The receiver verifies the data's checksums.
      *
-     * @param epoch of the sender's configuration
-     * @param leadEpoch since when the sender leads
-     * @param leadFirstSequence the first sequence that it gave since then
-     * @param committed all up to here is committed
-     * @param cached whether it may be confirmed before it is on stable storage
+     * @param epoch the sender's configuration epoch
+     * @param leadEpoch the epoch in which the sender's term began
+     * @param leadFirstSequence the first sequence number of that term
+     * @param committed the commit point
+     * @param cached whether the entry may be acknowledged without fsync
      */
     record Prepare(
             PgId pg,
@@ -117,13 +116,13 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * All entries of the sender's lead up to a sequence are on stable storage, or cached if they
-     * may be.
+     * Acknowledges the term's entries up to a sequence number. They are durable, or cached if that
+     * is allowed.
      *
-     * @param durable that sequence
-     * @param next the sequence that the member expects next; if it is lower than what was sent,
-     *     something was lost
-     * @param failed the member's device cannot hold more: take it out
+     * @param durable that sequence number
+     * @param next the sequence number that the member expects next; lower than the last one sent if
+     *     messages were lost
+     * @param failed the member cannot store any more, and must be removed
      */
     record PrepareAck(PgId pg, long epoch, long leadEpoch, long durable, long next, boolean failed)
             implements GroupMessage {
@@ -156,10 +155,10 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * Asks a member to promise the epoch, and for its entries above {@code committed}.
+     * Requests a member's promise for the epoch, and its entries above {@code committed}.
      *
-     * @param incarnation of the process that is the member; another one of the same node ignores
-     *     it, since its log may have a gap
+     * @param incarnation the member's process. Another process on the same node ignores the
+     *     request, since its log may have a gap
      */
     record ReconcileRequest(PgId pg, long epoch, long leadEpoch, long incarnation, long committed)
             implements GroupMessage {
@@ -186,9 +185,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /**
-     * The member has promised; these are its entries above the committed point that it was told.
-     */
+    /** A member's promise, with its entries above the requested commit point. */
     record ReconcileReply(
             PgId pg, long epoch, long leadEpoch, long lastSequence, List<LogEntry> entries)
             implements GroupMessage {
@@ -217,15 +214,15 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * A process that is no member asks to become a learner, and says what it holds.
+     * A non-member's request to become a learner, describing its replica.
      *
-     * @param joinId rises with every request of the process
-     * @param targetsIndex of the targets under which it asks
-     * @param device on which it holds it; as a member it is bound to that one
-     * @param committed all of its log up to here is committed
-     * @param trusted its log is one with the group's only up to here, -1 if all of it is
-     * @param allDirty it may lack anything
-     * @param dirty what else it may lack
+     * @param joinId increases with each request of the process
+     * @param targetsIndex the index of the targets under which it joins
+     * @param device the replica's device, to which its membership will be bound
+     * @param committed its commit point
+     * @param trusted its log matches the group's only up to here; -1 if all of it does
+     * @param allDirty whether any block may be out of date
+     * @param dirty further ranges that may be out of date
      */
     record Join(
             PgId pg,
@@ -272,17 +269,17 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * Begins to teach a learner. From here on it gets every entry, and copies.
+     * Starts a catch-up. From here on, the learner receives every entry as well as copies.
      *
-     * @param incarnation of the process that asked
-     * @param joinId of its request
-     * @param learnId of this attempt
-     * @param full logs do not reach: it must send its inventory
-     * @param match it keeps its log up to here
-     * @param dirty what it lacks until it is level, unless {@code full}
-     * @param nextSequence of the first entry that it will get
-     * @param device of which all this is said: a process that has put the group on another one
-     *     since must not take it for that
+     * @param incarnation the process that sent the Join
+     * @param joinId the id of that Join
+     * @param learnId identifies this attempt
+     * @param full the logs do not overlap, so the learner must send its inventory
+     * @param match the learner keeps its log up to here
+     * @param dirty the ranges missing until it has caught up, unless {@code full}
+     * @param nextSequence the first entry that it will receive
+     * @param device the device that the Join described. A process that has since moved the replica
+     *     must ignore the message
      */
     record LearnStart(
             PgId pg,
@@ -335,10 +332,9 @@ public sealed interface GroupMessage extends PeerMessage
             implements GroupMessage {
         static final int TYPE = 0x0107;
 
-        /** Most chunks in one message. */
+        /** Maximum chunks per message. */
         public static final int CHUNKS_MAX = 4_096;
 
-        /** A chunk and the digest of its contents. */
         public record ChunkDigest(ChunkId chunk, long digest) {}
 
         @Override
@@ -370,10 +366,10 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * Contents for a learner, as they are at this place of the stream of entries.
+     * A range's contents for a learner, as of this point in the entry stream.
      *
-     * @param blocks none if no member has them intact: the learner marks them as lost; those that
-     *     are all zeros do not travel
+     * @param blocks empty if no member has them intact, in which case the learner marks them as
+     *     lost. Zero blocks are not transmitted
      */
     record Copy(PgId pg, long epoch, long leadEpoch, long learnId, BlockRange range, Blocks blocks)
             implements GroupMessage {
@@ -413,7 +409,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** The learner has the copy on stable storage; copies are confirmed in order. */
+    /** Confirms that a copy is durable on the learner. Copies are acknowledged in order. */
     record CopyAck(PgId pg, long learnId, int bytes) implements GroupMessage {
         static final int TYPE = 0x0109;
 
@@ -433,7 +429,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** The learner holds everything; it takes this log for its own. */
+    /** Ends the copy phase. The learner adopts this log. */
     record LearnDone(
             PgId pg,
             long epoch,
@@ -467,7 +463,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** The learner is level, on stable storage. */
+    /** Confirms that the learner has durably caught up. */
     record LearnDoneAck(PgId pg, long learnId) implements GroupMessage {
         static final int TYPE = 0x010B;
 
@@ -488,8 +484,7 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * A teacher has not forgotten its learner, though it has nothing for it now; answered by a
-     * {@link CopyAck} of nothing.
+     * The primary's keepalive during a catch-up. The learner replies with an empty {@link CopyAck}.
      */
     record LearnWait(PgId pg, long learnId) implements GroupMessage {
         static final int TYPE = 0x010F;
@@ -510,7 +505,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** Everything up to a sequence is committed; sent when no entry carries the news. */
+    /** Announces the commit point, when there is no entry to carry it. */
     record CommitNote(PgId pg, long epoch, long leadEpoch, long committed) implements GroupMessage {
         static final int TYPE = 0x010C;
 
@@ -532,9 +527,9 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * The sender's blocks are damaged. From a primary it asks a member for its copy. From a backup,
-     * with {@code fetchId} 0, it asks the primary to rewrite them; a primary that does not know
-     * that use sends a {@link FetchReply}, which a backup ignores.
+     * Reports that the sender's blocks are corrupt. From a primary, it requests a member's copy.
+     * From a backup, with {@code fetchId} 0, it requests that the primary rewrite them. An older
+     * primary sends a {@link FetchReply} instead, which the backup ignores.
      */
     record Fetch(PgId pg, long epoch, long fetchId, BlockRange range) implements GroupMessage {
         static final int TYPE = 0x010D;
@@ -568,7 +563,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** The member's blocks; none if they are damaged too. */
+    /** The member's blocks, or none if they are corrupt too. */
     record FetchReply(PgId pg, long epoch, long fetchId, Blocks blocks) implements GroupMessage {
         static final int TYPE = 0x010E;
 
@@ -591,8 +586,8 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * The primary has given up its lead, for good: it reads and acknowledges nothing more. Any
-     * backup may ask for the lead at once, without a grace.
+     * The primary has permanently ended its term, and serves and acknowledges nothing more. Any
+     * backup may take over immediately, without a grace period.
      */
     record Resign(PgId pg, long epoch) implements GroupMessage {
         static final int TYPE = 0x0118;
@@ -614,11 +609,11 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * A backup asks for the right to answer reads for a while.
+     * A backup's request for a read lease.
      *
-     * @param leadEpoch of the lead that it follows
-     * @param sentNanos its clock; the right counts from then
-     * @param viewIndex the log index that its view has reached
+     * @param leadEpoch the term that it follows
+     * @param sentNanos its clock; the lease starts at this time
+     * @param viewIndex the log index of its view
      */
     record Borrow(PgId pg, long leadEpoch, long sentNanos, long viewIndex) implements GroupMessage {
         static final int TYPE = 0x0110;
@@ -641,10 +636,10 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /**
-     * It may.
+     * Grants a read lease.
      *
-     * @param incarnation of the process that has asked: its successor has not
-     * @param sentNanos as it came
+     * @param incarnation the requesting process; the grant is not valid for its successor
+     * @param sentNanos echoed from the request
      */
     record Lend(PgId pg, long leadEpoch, long incarnation, long sentNanos) implements GroupMessage {
         static final int TYPE = 0x0111;
@@ -666,7 +661,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** It may no more, and is to say that it knows. */
+    /** Recalls a read lease. The backup must acknowledge. */
     record Recall(PgId pg, long leadEpoch, long incarnation, long recallId)
             implements GroupMessage {
         static final int TYPE = 0x0112;
@@ -688,7 +683,7 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** It answers no read until it has asked anew. */
+    /** Confirms that the backup has dropped its read lease. */
     record Returned(PgId pg, long leadEpoch, long recallId) implements GroupMessage {
         static final int TYPE = 0x0113;
 
@@ -708,7 +703,6 @@ public sealed interface GroupMessage extends PeerMessage
         }
     }
 
-    /** Decodes any of them. */
     static GroupMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case Prepare.TYPE -> Prepare.decode(in);

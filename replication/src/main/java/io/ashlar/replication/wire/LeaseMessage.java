@@ -9,20 +9,20 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A message of the leases between two processes; on the liveness lane. */
+/** A lease message between two processes, on the liveness lane. */
 public sealed interface LeaseMessage extends PeerMessage {
     int FIRST_TYPE = 0x0201;
     int LAST_TYPE = 0x0202;
 
     /**
-     * Asks the other process to answer.
+     * A heartbeat, which requests a reply.
      *
      * @param sentNanos the sender's clock, in nanoseconds
-     * @param deaf whether the sender hears too few to count as alive
-     * @param leaving whether the sender is about to stop: nobody gives it anything
-     * @param wantsOut whether it has given away its leads, and is to be taken out of its groups,
-     *     which would wait for it else when it is gone
-     * @param unheard nodes of which nothing arrives at the sender
+     * @param deaf whether the sender is isolated, and so must not count as live
+     * @param leaving whether the sender is shutting down, and must get no new roles
+     * @param wantsOut whether it has handed over its primary roles and should be removed from its
+     *     groups, which would otherwise stall when it exits
+     * @param unheard the nodes from which the sender receives nothing
      */
     record Beacon(
             long sentNanos, boolean deaf, boolean leaving, boolean wantsOut, List<NodeId> unheard)
@@ -50,15 +50,15 @@ public sealed interface LeaseMessage extends PeerMessage {
     }
 
     /**
-     * The answer.
+     * The reply to a heartbeat.
      *
-     * @param incarnation of the process whose beacon it was: its successor may get the answer, and
-     *     has another clock if the machine was started anew
-     * @param sentNanos of the beacon, as it came
-     * @param configIndex the log index of the newest configuration that the sender knows of any
-     *     group; {@link #NO_LEASE} if this is a sign of life and no more
-     * @param freePercent of the sender's fullest device; 0 if one of them takes no writes, and only
-     *     then
+     * @param incarnation the heartbeat's sender. Its successor may receive the reply, and has a
+     *     different clock after a reboot
+     * @param sentNanos echoed from the heartbeat
+     * @param configIndex the log index of the newest group configuration that the sender knows, or
+     *     {@link #NO_LEASE} if the reply grants no lease
+     * @param freePercent the free space of the sender's fullest device; 0 if and only if a device
+     *     is not writable
      */
     record BeaconAnswer(long incarnation, long sentNanos, long configIndex, int freePercent)
             implements LeaseMessage {
@@ -92,7 +92,6 @@ public sealed interface LeaseMessage extends PeerMessage {
         return nodes;
     }
 
-    /** Decodes either. */
     static LeaseMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case Beacon.TYPE ->

@@ -17,7 +17,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.Optional;
 
-/** What an owner asks of a primary, and the answer. */
+/** An owner's request to a primary, or the response. */
 public sealed interface RequestMessage extends PeerMessage {
     int FIRST_TYPE = 0x0301;
     int LAST_TYPE = 0x0302;
@@ -25,9 +25,9 @@ public sealed interface RequestMessage extends PeerMessage {
     /**
      * A request.
      *
-     * @param requestId unique in the sending process
-     * @param attempt counts how often the owner has sent it
-     * @param leadEpoch the lead for which it is meant; a primary of another lead refuses it
+     * @param requestId unique within the sending process
+     * @param attempt how many times the owner has sent it
+     * @param leadEpoch the term that it is addressed to; a primary of another term rejects it
      */
     record GroupRequest(long requestId, int attempt, long leadEpoch, PgRequest request)
             implements RequestMessage {
@@ -105,7 +105,7 @@ public sealed interface RequestMessage extends PeerMessage {
             }
         }
 
-        /** A primary compares what is to be written with its checksums. */
+        /** The primary verifies write data against its own checksums. */
         @Override
         public int selfCheckedBytes() {
             return request instanceof PgRequest.Write write ? write.data().length() : 0;
@@ -182,7 +182,7 @@ public sealed interface RequestMessage extends PeerMessage {
         private static int readChunkCount(ByteBuf in) {
             int count = Wire.readInt(in);
             if (count <= 0) {
-                throw new WireFormatException("a question about " + count + " chunks");
+                throw new WireFormatException("a query for " + count + " chunks");
             }
             return count;
         }
@@ -225,9 +225,9 @@ public sealed interface RequestMessage extends PeerMessage {
     }
 
     /**
-     * An answer; without a reply it says that the sender does not lead the group under that lead.
+     * A response. An empty reply means that the sender is not the group's primary in that term.
      *
-     * @param incarnation of the process that asked; numbers begin anew with every process
+     * @param incarnation the requesting process; request ids restart with each process
      */
     record GroupResponse(long incarnation, long requestId, int attempt, Optional<PgReply> reply)
             implements RequestMessage {
@@ -338,12 +338,12 @@ public sealed interface RequestMessage extends PeerMessage {
     int INSTALLED = 7;
     int DAMAGED = 8;
 
-    /** Most checksums of one transfer: one a block, and one more for an unaligned edge. */
+    /** Maximum checksums per transfer: one per block, plus one if it is unaligned. */
     int PIECES_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES + 1;
 
     int REASON_BYTES_MAX = 4_096;
 
-    /** How many 4 KiB blocks a range of bytes touches. */
+    /** Returns the number of 4 KiB blocks that a byte range touches. */
     static int pieces(int offset, int length) {
         return length == 0
                 ? 0
@@ -369,7 +369,6 @@ public sealed interface RequestMessage extends PeerMessage {
         Wire.writePayload(out, data);
     }
 
-    /** Decodes either. */
     static RequestMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case GroupRequest.TYPE -> GroupRequest.decode(in);

@@ -14,24 +14,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Messages by which a primary compares what its members hold. Answers carry the epoch and number of
- * their question: those to a former lead, or that come late, are about other blocks.
+ * Messages with which a primary compares its members' replicas. A reply carries the epoch and id of
+ * its query, so that late replies and replies to an earlier term are ignored.
  */
 public sealed interface ScrubMessage extends GroupMessage {
     int FIRST_TYPE = 0x0120;
     int LAST_TYPE = 0x0123;
 
-    /** Most chunks in one list. */
+    /** Maximum chunks per list. */
     int CHUNKS_MAX = 256;
 
-    /** Most blocks that are looked at in one step. */
+    /** Maximum blocks per inspection. */
     int BLOCKS_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
 
     long epoch();
 
     long scrubId();
 
-    /** Asks for the group's chunks after one, or from the first. */
+    /** Requests the group's chunks after the given one, or from the start. */
     record ListChunks(PgId pg, long epoch, long scrubId, Optional<ChunkId> after)
             implements ScrubMessage {
         static final int TYPE = 0x0120;
@@ -86,7 +86,7 @@ public sealed interface ScrubMessage extends GroupMessage {
         }
     }
 
-    /** Asks what the member holds of a range, which stands still meanwhile. */
+    /** Requests the member's checksums for a range, which the primary keeps locked meanwhile. */
     record Inspect(PgId pg, long epoch, long scrubId, BlockRange range) implements ScrubMessage {
         static final int TYPE = 0x0122;
 
@@ -116,7 +116,7 @@ public sealed interface ScrubMessage extends GroupMessage {
         }
     }
 
-    /** What the member holds. */
+    /** The member's checksums and corrupt blocks. */
     record Inspected(PgId pg, long epoch, long scrubId, Inspection inspection)
             implements ScrubMessage {
         static final int TYPE = 0x0123;
@@ -149,7 +149,6 @@ public sealed interface ScrubMessage extends GroupMessage {
         }
     }
 
-    /** Decodes any of them. */
     static ScrubMessage decode(int type, ByteBuf in) {
         return switch (type) {
             case ListChunks.TYPE -> ListChunks.decode(in);

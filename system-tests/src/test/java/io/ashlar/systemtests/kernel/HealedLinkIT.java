@@ -77,7 +77,8 @@ final class HealedLinkIT {
         return Files.readAllLines(cluster.directory().resolve("node" + from).resolve("node.log"))
                 .stream()
                 .filter(line ->
-                        line.contains(lane + " stream to node" + to) && line.endsWith("stands"))
+                        line.contains(lane + " stream to node" + to)
+                                && line.endsWith("established"))
                 .count();
     }
 }

@@ -23,14 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a primary comes by blocks that are damaged on its own device: from another member, once all
- * that changes them is committed, and back into the group as an entry like any write. Owned by the
- * group's shard.
+ * Repairs blocks that are corrupt on a primary's own device. It fetches them from another member
+ * once all entries for the range are committed, and appends them to the group's log like any write.
+ * Owned by the group's shard.
  */
 public final class BlockRepair {
     private static final Logger LOG = LoggerFactory.getLogger(BlockRepair.class);
 
-    /** Repairs for backups at a time; a request beyond that comes again with the next read. */
+    /**
+     * Maximum concurrent repairs for backups. A dropped request is repeated by the backup's next
+     * read.
+     */
     private static final int REQUESTED_REPAIRS_MAX = 8;
 
     private record CommitWait(BlockRange range, Runnable go) {}
@@ -40,12 +43,12 @@ public final class BlockRepair {
         final Consumer<@Nullable Blocks> done;
         final ArrayDeque<ProcessId> left;
 
-        /** Whether members that did not answer are asked again. */
+        /** Whether to retry members that did not reply. */
         final boolean insists;
 
         long askedNanos;
 
-        /** Whether some member did not answer, so that it may have the blocks intact. */
+        /** Whether some member did not reply, and so may still have the blocks intact. */
         boolean unsure;
 
         FetchWait(
@@ -84,8 +87,8 @@ public final class BlockRepair {
     }
 
     /**
-     * Reads this node's blocks once they are quiet; damaged ones come from another member. Null if
-     * none has them intact.
+     * Reads local blocks once no write to them is in flight, fetching corrupt ones from another
+     * member. Passes null if no member has them intact.
      */
     public void readOwn(BlockRange range, Consumer<@Nullable Blocks> done) {
         replica.whenQuiet(
@@ -111,7 +114,7 @@ public final class BlockRepair {
                                 }));
     }
 
-    /** Replaces damaged blocks by a member's; tells whether there was one. */
+    /** Replaces corrupt blocks with another member's. Passes false if no member has them intact. */
     public void repair(BlockRange range, Consumer<Boolean> done) {
         if (!environment.rules().has(Rule.REPAIR_ENTRY)) {
             readOwn(
@@ -147,7 +150,7 @@ public final class BlockRepair {
                                 }));
     }
 
-    /** A backup has found its copy damaged: the range is rewritten on all members. */
+    /** Handles a backup's report of corruption by rewriting the range on all members. */
     public void onRepairRequest(ProcessId from, GroupMessage.Fetch request) {
         BlockRange range = request.range();
         if (request.epoch() != primary.leadEpoch()
@@ -165,14 +168,14 @@ public final class BlockRepair {
                 repaired -> {
                     requestedRepairs.remove(range);
                     if (repaired) {
-                        LOG.info("{}: repaired {}, damaged on {}", group.id(), range, from.node());
+                        LOG.info("{}: repaired {}, corrupt on {}", group.id(), range, from.node());
                     }
                 });
     }
 
     /**
-     * Reads blocks from any of these members, whose contents are known to be good; null if none of
-     * them gives them. The caller holds the range.
+     * Reads blocks from any of the given members, whose contents are known to be good. Passes null
+     * if none returns them. The caller holds the range.
      */
     public void readFrom(
             Collection<NodeId> members, BlockRange range, Consumer<@Nullable Blocks> done) {
@@ -192,8 +195,8 @@ public final class BlockRepair {
     }
 
     /**
-     * Runs the task when no entry of the range is uncommitted: only then does every member hold all
-     * that this node holds of it, so that a member's blocks may take the place of its own.
+     * Runs the task once the range has no uncommitted entry. Only then do all members have the same
+     * contents, so that another member's blocks can replace the local ones.
      */
     public void whenCommitted(BlockRange range, Runnable go) {
         if (primary.isUncommitted(range)) {
@@ -213,7 +216,10 @@ public final class BlockRepair {
         return others;
     }
 
-    /** Asks one member after the other; all over again while one of them does not answer. */
+    /**
+     * Tries the members in turn. With {@code retries}, starts over while any of them has not
+     * replied.
+     */
     private void fetch(
             BlockRange range,
             ArrayDeque<ProcessId> members,
@@ -245,7 +251,7 @@ public final class BlockRepair {
 
     public void onFetchReply(GroupMessage.FetchReply reply) {
         FetchWait wait = fetches.get(reply.fetchId());
-        // Numbers begin anew with every lead: an answer to a former one is about other blocks.
+        // Fetch ids restart with every term: a reply from an earlier term is for other blocks.
         if (wait == null || reply.epoch() < primary.leadEpoch()) {
             return;
         }
@@ -265,7 +271,6 @@ public final class BlockRepair {
         }
     }
 
-    /** Whether it waits for nothing. */
     public boolean isAtRest() {
         return fetches.isEmpty() && commitWaits.isEmpty();
     }

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Blocks that a primary reads to make their next contents of them: held from before the read until
- * what was made is an entry, so that nothing comes in between. Owned by the group's shard.
+ * Read-modify-write at a primary: locks a range from before the read until the result is appended
+ * to the log, so that no other write intervenes. Owned by the group's shard.
  */
 public final class HeldBlocks {
     private final PgRules rules;
@@ -25,13 +25,13 @@ public final class HeldBlocks {
     }
 
     /**
-     * Reads blocks when they are free, and lets go of them when {@code then} returns.
+     * Locks and reads a range, and unlocks it when {@code then} returns.
      *
-     * @param holding the rule by which they are held; the simulation can switch it off
-     * @param isDropped whether the request has its answer already
-     * @param cipher of their volume
-     * @param then appends its entry, if any; gets null if no member has intact contents. Not called
-     *     for what was dropped
+     * @param holding the rule that requires the lock; the simulation can switch it off
+     * @param isDropped whether the request has already been completed
+     * @param cipher the volume's cipher
+     * @param then appends the entry, if any. Receives null if no member has intact contents. Not
+     *     called for a dropped request
      */
     public void read(
             BlockRange range,

@@ -14,9 +14,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in which blocks two snapshots may differ, by who has them: frozen layers do not change, so
- * a block that both see in the same layer is the same. Which of them descends from the other, or
- * whether the volume was rolled back in between, does not matter.
+ * Finds the blocks in which two snapshots may differ, without reading data. Frozen layers are
+ * immutable, so a block that both snapshots read from the same layer is equal. This holds whichever
+ * descends from the other, and across rollbacks.
  */
 public final class LayerDiff {
     private LayerDiff() {}
@@ -24,9 +24,9 @@ public final class LayerDiff {
     /**
      * Compares one chunk.
      *
-     * @param blocks how many it has
-     * @param older empty for all that the newer one has
-     * @param found which layers have which of them, of every volume that the spans name
+     * @param blocks the number of blocks in the chunk
+     * @param older empty to list all blocks of the newer snapshot
+     * @param found the blocks that each layer contains, for every volume in the spans
      */
     public static ChunkChanges compare(
             long index,
@@ -46,7 +46,7 @@ public final class LayerDiff {
         return new ChunkChanges(index, data, zeros);
     }
 
-    /** Where each block is read from; null where nobody has it. */
+    /** Returns the chunk that each block is read from, or null for an unallocated block. */
     private static @Nullable ChunkId[] holders(
             long index, int blocks, List<LayerSpan> layers, Map<VolumeId, ChunkLayers> found) {
         @Nullable ChunkId[] holders = new ChunkId[blocks];

@@ -14,20 +14,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Finds the blocks of a chunk that nobody can see any more: neither the volume itself, nor one of
- * its snapshots, nor a clone.
+ * Finds the blocks of a chunk that are no longer visible to the volume, any of its snapshots, or
+ * any clone.
  */
 public final class LayerGarbage {
     private LayerGarbage() {}
 
     /**
-     * By layer, the blocks that no reader sees. Those of the first layer are some that it may have.
+     * Returns the unreferenced blocks by layer. For the first layer, the result may include
+     * unallocated blocks.
      *
-     * @param volume whose chunk it is
-     * @param index of the chunk
-     * @param blocks how many the chunk has
-     * @param readers what each of them sees, newest layers first. Where a clone has blocks of its
-     *     own does not count: those below stay for its snapshot anyway
+     * @param volume the volume that owns the chunk
+     * @param index the chunk's index
+     * @param blocks the number of blocks in the chunk
+     * @param readers the layers of each reader, newest first. A clone's own blocks are ignored: the
+     *     blocks below them are kept for its origin snapshot anyway
      */
     public static SortedMap<Long, BitSet> of(
             VolumeId volume,
@@ -44,7 +45,7 @@ public final class LayerGarbage {
             BitSet left = all(blocks);
             for (LayerSpan span : reader) {
                 if (span.volume().equals(volume)) {
-                    // Where it ends those below it have ended, too.
+                    // A span's length limit also applies to the spans below it.
                     left.clear(Math.min(blocks, span.seenOf(index)), blocks);
                     takeSeen(span, chunk.above(), left, garbage);
                 }
@@ -55,9 +56,9 @@ public final class LayerGarbage {
     }
 
     /**
-     * The blocks that one reader alone sees, of all layers together.
+     * Returns the blocks, across all layers, that are visible to only this reader.
      *
-     * @param reader one of the readers
+     * @param reader an element of {@code readers}
      */
     public static BitSet seenOnlyBy(
             List<LayerSpan> reader,
@@ -67,7 +68,7 @@ public final class LayerGarbage {
             ChunkLayers chunk,
             Collection<List<LayerSpan>> readers) {
         List<List<LayerSpan>> others = new ArrayList<>(readers);
-        others.remove(reader); // once: another may see the same
+        others.remove(reader); // only one occurrence: another reader may have the same layers
         SortedMap<Long, BitSet> garbage = of(volume, index, blocks, chunk, readers);
         BitSet own = new BitSet();
         of(volume, index, blocks, chunk, others)
@@ -78,7 +79,10 @@ public final class LayerGarbage {
         return own;
     }
 
-    /** Takes what a reader sees in a span out of the garbage, and out of what it looks for. */
+    /**
+     * Removes the blocks that a reader finds in a span from the garbage, and from the blocks it has
+     * yet to find.
+     */
     private static void takeSeen(
             LayerSpan span,
             NavigableMap<Long, BitSet> above,

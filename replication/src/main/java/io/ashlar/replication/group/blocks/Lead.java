@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lead of this process, as those see it who work for it: those who teach, mend, compare and clean
- * up. Owned by the group's shard.
+ * One term of this process as primary, as used by catch-up, repair, scrub and space reclamation.
+ * Owned by the group's shard.
  */
 public interface Lead {
     PgConfig config();
@@ -24,13 +24,13 @@ public interface Lead {
 
     boolean isClosed();
 
-    /** Whether this process may read from its own store at this instant. */
+    /** Whether the lease currently allows reads from the local store. */
     boolean hasLease();
 
-    /** Whether the group takes data that nobody waits for. */
+    /** Whether the group accepts background writes. */
     boolean takesMore();
 
-    /** Whether all members' devices take writes, as far as they told. */
+    /** Whether all members' devices are writable, as last reported. */
     boolean isWritable();
 
     long nextSequence();
@@ -41,16 +41,19 @@ public interface Lead {
     /** Ranges of all uncommitted entries. */
     List<BlockRange> uncommittedRanges();
 
-    /** Appends an entry after which no compare mark holds for its range. */
+    /** Appends an entry that invalidates all compare marks in its range. */
     void append(
             LogEntry.Kind kind, BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply);
 
-    /** Appends the contents that the range has already, or should have. Marks go on holding. */
+    /**
+     * Appends an entry that rewrites a range with its current, or correct, contents. Compare marks
+     * stay valid.
+     */
     void appendContents(BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply);
 
     /**
-     * Goes on when every read that is under way has ended. One that found nothing in the newest
-     * layer looks below it, where what has been overwritten since must stay as long.
+     * Runs the task once all in-flight reads have completed. A read that misses in the newest layer
+     * continues in older ones, so blocks overwritten meanwhile must be kept until then.
      */
     void afterReads(Runnable then);
 

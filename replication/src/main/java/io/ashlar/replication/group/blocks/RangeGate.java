@@ -7,9 +7,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Lets those through that change blocks, one at a time per block and in the order in which they
- * came. Whoever is through holds the range until it lets go; a plain write does so at once, a
- * read-modify-write or a copy when it is done.
+ * A FIFO lock on block ranges, for operations that modify blocks. A plain write releases its range
+ * immediately; a read-modify-write or a copy holds it until it completes.
  */
 public final class RangeGate {
     private record Waiting(BlockRange range, Runnable go) {}
@@ -19,8 +18,8 @@ public final class RangeGate {
     private boolean draining;
 
     /**
-     * Runs {@code go} when the range is free, at once if it is. It must be followed by {@link
-     * #release}.
+     * Runs {@code go} once the range is unlocked, possibly immediately. The caller must then call
+     * {@link #release}.
      */
     public void acquire(BlockRange range, Runnable go) {
         if (overlapsAny(held, range) || overlapsWaiting(range)) {
@@ -31,7 +30,7 @@ public final class RangeGate {
         go.run();
     }
 
-    /** Lets go of a range that {@link #acquire} gave. */
+    /** Unlocks a range. Takes the same object that was passed to {@link #acquire}. */
     public void release(BlockRange range) {
         for (int i = held.size() - 1; i >= 0; i--) {
             if (held.get(i) == range) {

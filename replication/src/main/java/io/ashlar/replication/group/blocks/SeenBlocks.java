@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host sees of a volume's blocks at their primary: those that the newest layer has, and
- * through it what older ones show (docs/protocol.md, "Layers"). Older layers are frozen, so that it
- * does not matter when they are read. Owned by the group's shard.
+ * Reads a volume's blocks at their primary, through its layers: from the newest layer, falling back
+ * to older ones (docs/protocol.md, "Layers"). Older layers are frozen, so they can be read at any
+ * time. Owned by the group's shard.
  */
 public final class SeenBlocks {
     private final Lead primary;
@@ -33,21 +33,21 @@ public final class SeenBlocks {
         this.mending = mending;
     }
 
-    /** Whether the chunk is of a layer that is not written any more. */
+    /** Whether the chunk belongs to a frozen layer. */
     public boolean isFrozen(ChunkId chunk) {
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
         return volume != null && chunk.layer() < volume.layer();
     }
 
-    /** What shows through the newest layer of a chunk, newest first. */
+    /** Returns the layers below a chunk's newest layer, newest first. */
     public List<LayerSpan> beneath(ChunkId chunk) {
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
         return volume == null ? List.of() : volume.layers().beneath(volume.id());
     }
 
     /**
-     * Reads blocks of the newest layer once they are quiet, and what shows through. Null if no
-     * member has them intact.
+     * Reads a range through all layers, once no write to it is in flight. Passes null if no member
+     * has it intact.
      */
     public void read(BlockRange range, Consumer<@Nullable Blocks> done) {
         List<LayerSpan> beneath = beneath(range.chunk());
@@ -63,9 +63,9 @@ public final class SeenBlocks {
     }
 
     /**
-     * Puts what shows through in the place of absent blocks. Null if no member has it intact.
+     * Fills absent blocks from older layers. Passes null if no member has them intact.
      *
-     * @param own what the newest layer has of the range
+     * @param own the range's blocks in the newest layer
      */
     public void complete(
             List<LayerSpan> beneath,
@@ -82,7 +82,9 @@ public final class SeenBlocks {
         }
     }
 
-    /** Reads what frozen layers show, and mends it. Null if no member has it intact. */
+    /**
+     * Reads from frozen layers, repairing corrupt blocks. Passes null if no member has them intact.
+     */
     public void readLayers(
             List<LayerSpan> layers, BlockRange range, Consumer<@Nullable Blocks> done) {
         replica.device()
@@ -112,14 +114,14 @@ public final class SeenBlocks {
                         });
     }
 
-    /** Tells whether the range's own layer may have any of these blocks. */
+    /** Checks whether the range's own layer may contain any of its blocks. */
     public void mayStore(BlockRange range, Consumer<Boolean> done) {
         ChunkId chunk = range.chunk();
         LayerSpan own = new LayerSpan(chunk.volume(), chunk.layer(), chunk.layer());
         mayShow(new ArrayDeque<>(List.of(own)), range, done);
     }
 
-    /** Tells whether anything may show through where the newest layer has none of these blocks. */
+    /** Checks whether any older layer may contain blocks of the range. */
     public void mayShow(BlockRange range, Consumer<Boolean> done) {
         mayShow(new ArrayDeque<>(beneath(range.chunk())), range, done);
     }

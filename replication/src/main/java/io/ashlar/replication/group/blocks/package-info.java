@@ -1,7 +1,7 @@
 /**
- * How a primary gets at blocks: held against others, mended if they are damaged, and seen through
- * the layers of a volume. {@link io.ashlar.replication.group.blocks.Lead} is the primary as those
- * see it who work for it.
+ * Block access at a primary: range locks, repair of corrupt blocks, and reads through a volume's
+ * layers. {@link io.ashlar.replication.group.blocks.Lead} is the interface through which background
+ * tasks use the primary.
  */
 @NullMarked
 package io.ashlar.replication.group.blocks;

@@ -37,19 +37,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process as backup or learner of a group: it takes what one primary sends in one lead, in
- * order, without a gap. A lead is followed from a {@link ReconcileRequest} or a {@link LearnStart}
- * on, never from the middle, so that the log never has a gap that nobody knows of. Epochs were
- * checked by the group. Owned by the group's shard.
+ * The backup or learner role in a group: appends the entries of one primary's term in order,
+ * without gaps. Following starts only at a {@link ReconcileRequest} or a {@link LearnStart}, never
+ * in mid-stream, so the log cannot have an undetected gap. The group has already checked epochs.
+ * Owned by the group's shard.
  */
 public final class Follower {
-    /** What is followed. {@code next} is 0 until the first entry of the lead. */
+    /** The term being followed. {@code next} is 0 until the term's first entry arrives. */
     static final class Following {
         final ProcessId primary;
         final long leadEpoch;
         final long learnId;
 
-        /** The first entry that it may append itself. */
+        /** The first sequence number that this process may append itself. */
         final long first;
 
         boolean level;
@@ -79,14 +79,14 @@ public final class Follower {
     private long progressNanos;
     private long joinIds;
 
-    /** Joins up to here told of a replica that was dropped since. */
+    /** Join requests up to this id described a replica that has since been deleted. */
     private long joinsForgotten;
 
     private boolean inspecting;
 
     /**
      * @param promised the highest epoch that this process has promised
-     * @param answers whether a primary of an epoch that asks for blocks is to be answered
+     * @param answers whether to serve block requests from a primary of the given epoch
      */
     public Follower(
             GroupContext group,
@@ -104,7 +104,10 @@ public final class Follower {
         this.answers = answers;
     }
 
-    /** Whether it is being taught, or waits to be promoted, and heard of its teacher lately. */
+    /**
+     * Whether this process is catching up or awaiting promotion, and has recently received a
+     * message from the primary.
+     */
     public boolean isLearning(long nowNanos) {
         return following != null
                 && following.learnId != 0
@@ -115,28 +118,27 @@ public final class Follower {
         return following != null && following.learnId != 0;
     }
 
-    /** Names the next request to learn. */
+    /** Returns the id for the next join request. */
     public long nextJoinId() {
         return ++joinIds;
     }
 
-    /** What earlier requests to learn told of the replica is true no more. */
+    /** Invalidates earlier join requests, whose description of the replica is out of date. */
     public void forgetJoins() {
         joinsForgotten = joinIds;
     }
 
-    /** The lead that it follows as a member, if it does. */
+    /** Returns the term being followed as a caught-up member, or null. */
     @Nullable Following followed() {
         Following lead = following;
         return lead != null && lead.level && replica.learnState() == null ? lead : null;
     }
 
-    /** Stops following whatever lead it follows. */
     public void stop() {
         following = null;
     }
 
-    /** Stops following a lead older than this one. */
+    /** Stops following if the current term is older than the given one. */
     public void stopBefore(long leadEpoch) {
         if (following != null && following.leadEpoch < leadEpoch) {
             following = null;
@@ -167,8 +169,8 @@ public final class Follower {
     public void onPrepare(ProcessId from, Prepare prepare) {
         Following lead = followed(from, prepare.leadEpoch());
         if (lead == null) {
-            // Configured, yet not following: this process can never catch up as a member. It asks
-            // to be taken out.
+            // A configured member that is not following can never catch up as a member, so it
+            // requests its own removal.
             send(from, new PrepareAck(pg, prepare.epoch(), prepare.leadEpoch(), 0, 0, true));
             return;
         }
@@ -211,7 +213,9 @@ public final class Follower {
         }
     }
 
-    /** Answers once for all that has become durable in this turn. */
+    /**
+     * Sends one acknowledgement for all entries that became durable in this event loop iteration.
+     */
     private void acknowledge(Following lead) {
         if (!lead.ackScheduled) {
             lead.ackScheduled = true;
@@ -237,7 +241,7 @@ public final class Follower {
                         && start.incarnation() != environment.self().incarnation())
                 || (environment.rules().has(Rule.LEARN_TARGETS) && start.joinId() <= joinsForgotten)
                 || !start.device().equals(replica.device().id())) {
-            return; // what it is to be sent was made out from a replica that is no more
+            return; // the catch-up was planned for a replica that has since been deleted
         }
         progressNanos = environment.clock().nanos();
         following = new Following(from, start.leadEpoch(), start.learnId(), start.nextSequence());
@@ -323,8 +327,8 @@ public final class Follower {
     }
 
     /**
-     * What it was taught could not be stored: it will never be level. It asks anew once its device
-     * takes changes again, and tells its teacher nothing until then.
+     * Aborts a catch-up whose data could not be stored. The learner sends nothing to the primary
+     * until its device is writable again, and then rejoins.
      */
     private void giveUp(Following lead) {
         if (following == lead) {
@@ -332,7 +336,10 @@ public final class Follower {
         }
     }
 
-    /** Its teacher has not forgotten it, so it need not ask again; nor has it forgotten itself. */
+    /**
+     * Handles the primary's keepalive for a queued catch-up: postpones rejoining, and confirms that
+     * the learner is still waiting.
+     */
     public void onLearnWait(ProcessId from, LearnWait wait) {
         Following lead = following;
         if (lead != null && lead.primary.equals(from) && lead.learnId == wait.learnId()) {
@@ -412,7 +419,10 @@ public final class Follower {
                                                 pg, question.epoch(), question.scrubId(), chunks)));
     }
 
-    /** One at a time: a primary that asks for more has not waited for the answer. */
+    /**
+     * Inspects one range at a time. A second request means that the primary has timed out on the
+     * first.
+     */
     public void onInspect(ProcessId from, ScrubMessage.Inspect question) {
         if (inspecting || !mayAnswer(question.epoch())) {
             return;
@@ -441,7 +451,9 @@ public final class Follower {
         return may;
     }
 
-    /** Tells what the device was read for, if that still may be: much can happen meanwhile. */
+    /**
+     * Sends the result of a device read, after checking again that the epoch is still acceptable.
+     */
     private void answer(ProcessId from, long epoch, GroupMessage message) {
         if (mayAnswer(epoch)) {
             send(from, message);

@@ -29,26 +29,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that a backup answers from its own store, while it has borrowed the right to do so from the
- * primary that it follows (see {@link ReadLeases}). It holds every acknowledged write then, so
- * blocks without an undecided entry are as the last acknowledged write has left them, and no later
- * one can have been acknowledged. Whatever it is not sure of is for the primary: blocks that are
- * being written, damaged, or shown by an older layer. Owned by the group's shard.
+ * Serves reads from a backup's own store while it holds a read lease from its primary (see {@link
+ * ReadLeases}). The backup then has every acknowledged write, so a block without an uncommitted
+ * entry contains the last acknowledged write. All other reads are forwarded to the primary: blocks
+ * that are being written, are corrupt, or come from an older layer. Owned by the group's shard.
  */
 public final class NearReads {
-    /** A loan is renewed when this part of it is over. */
+    /** A read lease is renewed after {@code 1 / RENEWAL_PART} of its duration. */
     private static final int RENEWAL_PART = 2;
 
-    /** So many times within a loan it is asked for again, while no answer comes. */
+    /** How many times per lease duration an unanswered lease request is retried. */
     private static final int ASKS = 8;
 
-    /** The primary is asked for what takes longer: the disk here may hang. */
+    /** A slower read is forwarded to the primary, since the local disk may be hung. */
     private static final long PATIENCE_NANOS = 200_000_000L;
 
-    /** For so long nothing more is asked of such a disk. */
+    /** How long local reads are suspended after such a timeout. */
     private static final long REST_NANOS = 1_000_000_000L;
 
-    /** A read that this process tries to answer. */
+    /** An in-flight local read. */
     private final class Attempt {
         final PgRequest.Read read;
         final Consumer<Optional<PgReply>> answer;
@@ -62,7 +61,7 @@ public final class NearReads {
             environment.copies().requestBegan();
         }
 
-        /** Null if the read is for the primary. */
+        /** Completes the read. A null reply forwards it to the primary. */
         void end(@Nullable PgReply reply) {
             if (isOver) {
                 return;
@@ -84,10 +83,10 @@ public final class NearReads {
     }
 
     /**
-     * A loan.
+     * A read lease.
      *
-     * @param lead that gave it: a promise to another one ends it
-     * @param fromNanos when it was asked for; it counts from then
+     * @param lead the term that granted it; a promise to another term invalidates it
+     * @param fromNanos when it was requested, which is when its duration starts
      */
     private record Loan(Follower.Following lead, long fromNanos) {}
 
@@ -103,7 +102,7 @@ public final class NearReads {
     private Follower.@Nullable Following askedOf;
     private long askedNanos;
 
-    /** What was asked for before this instant is void: it was called back. */
+    /** Leases requested before this time have been recalled. */
     private long recalledNanos;
 
     public NearReads(
@@ -116,7 +115,7 @@ public final class NearReads {
         this.recalledNanos = environment.clock().nanos() - 1;
     }
 
-    /** Whether it may answer reads at this instant. */
+    /** Whether a valid read lease is held. */
     public boolean mayRead() {
         Loan present = loan;
         return present != null
@@ -125,7 +124,7 @@ public final class NearReads {
                 && environment.clock().nanos() - present.fromNanos < loanNanos;
     }
 
-    /** Answers a read; without a reply it is for the primary. */
+    /** Serves a read. An empty result means that it must be forwarded to the primary. */
     public void read(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
         borrow();
         Attempt attempt = new Attempt(read, answer);
@@ -162,7 +161,10 @@ public final class NearReads {
                 });
     }
 
-    /** The primary answers the read from its own copy, and would never notice the damage. */
+    /**
+     * Reports the corruption. The primary serves the read from its own replica and would not detect
+     * it.
+     */
     private void requestRepair(BlockRange range, ReadResult.Corrupt damage) {
         group.noteDamage(replica.device().id(), damage);
         Follower.Following lead = follower.followed();
@@ -182,7 +184,7 @@ public final class NearReads {
         return isSlow;
     }
 
-    /** Gives up what takes too long. */
+    /** Forwards reads that have timed out. */
     public void onTick(long nowNanos) {
         while (!attempts.isEmpty() && nowNanos - attempts.getFirst().beganNanos > PATIENCE_NANOS) {
             isSlow = true;
@@ -192,7 +194,6 @@ public final class NearReads {
         }
     }
 
-    /** Whether it waits for nothing. */
     public boolean isAtRest() {
         return attempts.isEmpty();
     }
@@ -201,7 +202,10 @@ public final class NearReads {
         return environment.rules().has(Rule.NEAR_DECIDED) && replica.isUndecided(range);
     }
 
-    /** What opens the blocks; null if the read is not one of the newest layer by its owner. */
+    /**
+     * Returns the volume's cipher, or null unless the read is from the current owner and for the
+     * newest layer.
+     */
     private @Nullable BlockCipher cipher(PgRequest.Read read, BlockRange range) {
         VolumeRecord volume = group.view().volumes().get(read.volume());
         return volume != null
@@ -213,7 +217,7 @@ public final class NearReads {
                 : null;
     }
 
-    /** Null if some block is damaged, or shows what lies beneath. */
+    /** Returns null if a block is corrupt or must be read from an older layer. */
     private @Nullable Blocks whole(PgRequest.Read read, ReadResult result) {
         if (!(result instanceof ReadResult.Ok(Blocks blocks))) {
             return null;
@@ -227,7 +231,7 @@ public final class NearReads {
                 : null;
     }
 
-    // ---- the right to read
+    // ---- read leases
 
     private void borrow() {
         Follower.Following lead = follower.followed();

@@ -1,4 +1,6 @@
-/** This process follows a primary, as backup or learner; it answers reads while it may. */
+/**
+ * The backup and learner roles: following a primary, and serving local reads under a read lease.
+ */
 @NullMarked
 package io.ashlar.replication.group.follow;
 

@@ -23,15 +23,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * Looks at which layers have which blocks, chunk by chunk, for who asks about snapshots. No data is
- * read. Owned by the group's shard.
+ * Scans the layer allocation of a volume's chunks for snapshot queries. Reads no data. Owned by the
+ * group's shard.
  */
 final class ChunkLook {
-    /** What is to be told of a chunk. */
+    /** Computes the result for one chunk. */
     interface Question {
         /**
-         * @param blocks how many the chunk has
-         * @param found which layers have which of them, by volume
+         * @param blocks the number of blocks in the chunk
+         * @param found the blocks that each layer contains, by volume
          */
         ChunkChanges of(long index, int blocks, Map<VolumeId, ChunkLayers> found);
     }
@@ -46,8 +46,9 @@ final class ChunkLook {
     private int examined;
 
     /**
-     * @param volume whose chunks they are
-     * @param volumes whose layers matter: it, and those that lie alike and that it rests on
+     * @param volume the volume to scan
+     * @param volumes the volumes whose layers are needed: this one, and its ancestors with the same
+     *     placement
      */
     ChunkLook(
             GroupContext group,
@@ -65,9 +66,9 @@ final class ChunkLook {
     }
 
     /**
-     * Looks at some of the group's chunks, with a rest after each while hosts wait; also beyond the
-     * end of the volume, which a snapshot may exceed. Those of which nobody has anything cost
-     * nothing, however many they are, and do not count towards the size of the page.
+     * Scans one page of the group's chunks, throttled while host I/O is waiting. Continues past the
+     * end of the volume, since a snapshot may be larger. Unallocated chunks are skipped at no cost
+     * and do not count towards the page size.
      */
     void list(long index, int count, Consumer<ChunkPage> done) {
         Pool pool = Objects.requireNonNull(group.view().pools().get(volume.pool()), "a pool");
@@ -83,7 +84,9 @@ final class ChunkLook {
                 held -> lookOn(index + Math.ceilDiv(held - index, step) * step, end, step, done));
     }
 
-    /** Finds the first chunk from this one on of which any of the volumes has something here. */
+    /**
+     * Finds the first chunk at or after this index that is stored locally for any of the volumes.
+     */
     private void nextHeld(long index, Deque<VolumeId> left, long nearest, LongConsumer then) {
         VolumeId next = left.poll();
         if (next == null) {

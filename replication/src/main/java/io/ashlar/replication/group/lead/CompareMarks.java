@@ -12,21 +12,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The marks of COMPARE AND WRITE that hold for a group's blocks (ADR 9). The newest entry of the
- * log that names a block says which: so a primary makes this from its log, and no member keeps
- * anything else. What has left the log is forgotten by the next primary; at {@value #MARKS_MAX}
- * marks the chunk that has had one for longest loses them. A forgotten mark means that a repetition
- * is compared. A mark outlives a snapshot: what happens to an older layer than its own says nothing
- * about it. Owned by the group's shard.
+ * The valid COMPARE AND WRITE marks of a group's blocks (ADR 9). The newest log entry for a block
+ * determines its marks, so a primary rebuilds this from its log and members store nothing else.
+ * Marks whose entries have been truncated from the log are lost at the next change of primary.
+ * Above {@value #MARKS_MAX} marks, the oldest chunk's marks are evicted. Without its mark, a
+ * retried command is compared again. Marks survive a snapshot: changes to a layer older than a
+ * mark's own do not affect it. Owned by the group's shard.
  */
 final class CompareMarks {
-    /** Most marks of one group. */
     static final int MARKS_MAX = 1_024;
 
-    /** A mark, and the layer in which its command wrote. */
+    /** A mark, and the layer that its command wrote to. */
     private record Left(CompareMark mark, long layer) {}
 
-    /** By chunk (its first layer), in the order in which chunks got their first, then by offset. */
+    /** Keyed by the chunk's first-layer id, in insertion order, and then by offset. */
     private final LinkedHashMap<ChunkId, TreeMap<Integer, Left>> byChunk = new LinkedHashMap<>();
 
     private int count;
@@ -38,9 +37,9 @@ final class CompareMarks {
     }
 
     /**
-     * Those that hold at the end of a log.
+     * Returns the marks that are valid at the end of a log.
      *
-     * @param log without gaps, in order
+     * @param log in order, without gaps
      */
     static CompareMarks of(List<LogEntry> log) {
         CompareMarks marks = new CompareMarks();
@@ -48,7 +47,7 @@ final class CompareMarks {
         return marks;
     }
 
-    /** An entry more. */
+    /** Applies a newly appended entry. */
     void onAppend(LogEntry entry) {
         BlockRange range = entry.range();
         if (count > 0) {
@@ -95,19 +94,19 @@ final class CompareMarks {
         return (range.first() + range.count()) * Sizes.BLOCK_BYTES;
     }
 
-    /** The mark of the command that wrote there last, if it is known. */
+    /** Returns the mark of the last command that wrote at this offset, or null if unknown. */
     @Nullable CompareMark at(ChunkId chunk, int offset) {
         TreeMap<Integer, Left> ofChunk = byChunk.get(place(chunk));
         Left left = ofChunk == null ? null : ofChunk.get(offset);
         return left == null ? null : left.mark();
     }
 
-    /** Those of a range, as many as an entry may have. */
+    /** Returns the marks in a range, up to the limit for one entry. */
     List<CompareMark> of(BlockRange range) {
         return outside(range, 0, 0);
     }
 
-    /** Those of a range that go on holding when some of its bytes are written. */
+    /** Returns the marks in a range that stay valid when the given bytes are overwritten. */
     List<CompareMark> outside(BlockRange range, int offset, int length) {
         TreeMap<Integer, Left> ofChunk = byChunk.get(place(range.chunk()));
         if (ofChunk == null) {

@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * COMPARE AND WRITE at a primary (docs/protocol.md, "Compare and write"; ADR 9). The block is held
- * from the comparison until its outcome is an entry of the log, and the answer waits for that
- * entry: what was compared was committed by then, and the lead was still this one. A miscompare is
- * an entry, too, of the contents that were found. Owned by the group's shard.
+ * COMPARE AND WRITE at a primary (docs/protocol.md, "Compare and write"; ADR 9). The block is
+ * locked from the comparison until the result is appended to the log. The reply waits for that
+ * entry to commit, which proves that the compared data was committed and that the term was still
+ * current. A miscompare also appends an entry, with the contents found. Owned by the group's shard.
  */
 final class CompareRequests {
     private final Primary primary;
@@ -37,9 +37,9 @@ final class CompareRequests {
     }
 
     /**
-     * Does it when the block is free.
+     * Executes the request once the block is unlocked.
      *
-     * @param isDropped whether the request has its answer already
+     * @param isDropped whether the request has already been completed
      */
     void admit(
             PgRequest what,
@@ -95,7 +95,8 @@ final class CompareRequests {
             primary.append(LogEntry.Kind.WRITE, range, cipher.seal(range, written), holding, done);
         } else if (isRepetition(primary.marks().at(what.chunk(), mark.offset()), mark, what)
                 && isSame(here, what.data())) {
-            // Done before, and nobody has changed the block since. The mark is this command's now.
+            // Already executed, and the block is unchanged since. The mark now belongs to this
+            // command.
             holding.add(mark);
             primary.appendContents(range, cipher.seal(range, found), holding, done);
         } else {
@@ -108,8 +109,9 @@ final class CompareRequests {
     }
 
     /**
-     * Whether a command may be one that was done before: the very same, sent again by an owner; or
-     * the host's with the same operands, from where the host could not know that it was done.
+     * Whether a command may be a retry of one that was executed: either the same command, resent by
+     * an owner, or the same host's command with the same operands over a path on which the host
+     * cannot have received the result.
      */
     private boolean isRepetition(
             @Nullable CompareMark known, CompareMark mark, PgRequest.CompareAndWrite what) {
@@ -132,7 +134,7 @@ final class CompareRequests {
         CompareMark mark = what.mark();
         CompareMark known = primary.marks().at(what.chunk(), mark.offset());
         boolean isKnown = known != null && known.ofCommand().equals(mark.ofCommand());
-        // An entry that replaced the mark and is taken back would bring it back.
+        // If an uncommitted entry replaced the mark, rolling it back would restore the mark.
         boolean isGone = !isKnown && !primary.isUncommitted(range);
         if (isGone || !rules.has(Rule.COMPARE_SETTLED)) {
             done.accept(PgReply.DONE);

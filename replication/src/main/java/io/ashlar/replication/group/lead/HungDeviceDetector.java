@@ -1,27 +1,27 @@
 package io.ashlar.replication.group.lead;
 
 /**
- * For how long a device has stored nothing although it should: it hangs, and may do so for ever
- * without an error. Counts only time in which this process runs, in steps. Owned by the group's
- * shard.
+ * Measures how long a device has had a write outstanding without completing any. A hung device may
+ * never report an error. Time is accumulated in steps, so that a pause of this process does not
+ * count. Owned by the group's shard.
  */
 final class HungDeviceDetector {
-    /** Longer than any disk that works takes for a write, however many wait. */
+    /** Longer than the write latency of any working disk, at any queue depth. */
     private static final long NANOS_MAX = 10_000_000_000L;
 
     private long nanos;
 
     /**
-     * Looks again.
+     * Advances the timer, or resets it if nothing is outstanding.
      *
-     * @param isWaitedFor whether it has not stored what others have
-     * @param stepNanos since it was looked at last, if this process ran meanwhile
+     * @param isWaitedFor whether the device lacks an entry that another member has stored
+     * @param stepNanos the running time of this process since the last call
      */
     void look(boolean isWaitedFor, long stepNanos) {
         nanos = isWaitedFor ? nanos + stepNanos : 0;
     }
 
-    /** It has stored something. */
+    /** Resets the timer after a completed write. */
     void end() {
         nanos = 0;
     }

@@ -18,29 +18,31 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a primary knows of the other members of its group: what they have told, and whether they are
- * heard. Owned by the group's shard, and lives as long as a lead.
+ * A primary's state for the other members of its group: their progress and liveness. Lives for one
+ * term. Owned by the group's shard.
  */
 final class Members {
-    /** What a member has told. */
+    /** The last reported state of one backup. */
     static final class Fellow {
         final ProcessId process;
         @Nullable ReconcileReply promise;
 
-        /** Up to here it has all entries. */
+        /** The backup has all entries up to this sequence number. */
         long durable;
 
-        /** It can store no more, or follows no more. */
+        /** Whether its store has failed or it has stopped following. */
         boolean failed;
 
         long sentNanos;
 
-        /** Since when its lease was never found to be stale. */
+        /** Since when its lease has been continuously valid. */
         long freshNanos;
 
         final HungDeviceDetector standstill = new HungDeviceDetector();
 
-        /** Since when it is a member; it is not called silent before it had the time to answer. */
+        /**
+         * When it became a member. It is not declared unresponsive before it has had time to reply.
+         */
         final long sinceNanos;
 
         Fellow(ProcessId process, long sinceNanos) {
@@ -60,9 +62,9 @@ final class Members {
     }
 
     /**
-     * Takes over who is a member now.
+     * Updates the members from a new configuration.
      *
-     * @param taught up to where a process that was a learner has all entries
+     * @param taught the sequence number up to which a promoted learner has all entries
      */
     void take(PgConfig config, ToLongFunction<ProcessId> taught) {
         SortedMap<NodeId, Fellow> former = new TreeMap<>(fellows);
@@ -89,19 +91,19 @@ final class Members {
     }
 
     /**
-     * The one on a node, perhaps another process than what is configured; null if there is none.
+     * Returns the configured backup on a node, or null. The node may now run a different process.
      */
     @Nullable Fellow on(NodeId node) {
         return fellows.get(node);
     }
 
-    /** Whether the process is a member that follows, as far as it has told. */
+    /** Whether the process is a member and has reported no failure. */
     boolean isSound(ProcessId process) {
         Fellow member = fellows.get(process.node());
         return member != null && member.process.equals(process) && !member.failed;
     }
 
-    /** How many lack an entry. */
+    /** Counts the backups that lack an entry. */
     int lacking(long sequence) {
         int lacking = 0;
         for (Fellow member : fellows.values()) {
@@ -112,7 +114,7 @@ final class Members {
         return lacking;
     }
 
-    /** Whether each gives the primary its lease, for so long at least. */
+    /** Whether every backup's lease is valid for at least this long. */
     boolean giveLease(long forNanos) {
         long viewIndex = group.viewIndex();
         for (Fellow member : fellows.values()) {
@@ -123,7 +125,7 @@ final class Members {
         return true;
     }
 
-    /** Whether their devices take writes, as far as they told. */
+    /** Whether all backups' devices are writable, as last reported. */
     boolean areWritable() {
         for (Fellow member : fellows.values()) {
             if (!environment.leases().isWritable(member.process)) {
@@ -134,9 +136,8 @@ final class Members {
     }
 
     /**
-     * Whether a backup could lead as well as this process does: it holds all that is committed, its
-     * devices take writes, and its lease was fresh for some time, so that leads do not go to and
-     * fro.
+     * Whether a backup is eligible to become primary: it has all committed entries, its devices are
+     * writable, and its lease has been valid for some time, which prevents flapping.
      */
     boolean canLead(NodeId node, long committed, long nowNanos) {
         Fellow member = fellows.get(node);
@@ -150,8 +151,8 @@ final class Members {
     }
 
     /**
-     * Members that must be taken out: silent, failed, or no longer the process that was configured.
-     * Who hears too few calls nobody silent.
+     * Returns the members to remove: unresponsive, failed, or replaced by another process. An
+     * isolated node declares no member unresponsive.
      */
     Set<NodeId> lost() {
         Set<NodeId> lost = new LinkedHashSet<>();
@@ -159,7 +160,7 @@ final class Members {
         long now = environment.clock().nanos();
         boolean mayGo = isEnoughWithoutThoseWhoStop();
         for (Fellow member : fellows.values()) {
-            // one that was never heard has the time of a lease from the begin of this lead on
+            // a member that has never replied gets one lease period from the start of the term
             boolean silent =
                     environment.leases().isSilent(member.process, leaseNanos)
                             && (environment.leases().hasAnswered(member.process)
@@ -176,9 +177,12 @@ final class Members {
         return lost;
     }
 
-    /** Else they stay members: where all stop, all are needed for the next start. */
+    /**
+     * Whether members that are shutting down can be removed. If too few would remain, they stay
+     * members: after a full shutdown, all are needed for the restart.
+     */
     private boolean isEnoughWithoutThoseWhoStop() {
-        int staying = 1 + fellows.size(); // this process is one, too
+        int staying = 1 + fellows.size(); // including this process
         for (Fellow member : fellows.values()) {
             staying -= environment.leases().isLeaving(member.process) ? 1 : 0;
         }

@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a primary wants changed in its configuration: lost members out, level learners in, the lead
- * to whom the planner wants it, and members that are no targets out once all targets are in. One
- * change at a time. Owned by the group's shard.
+ * Chooses a primary's next configuration change, one at a time: remove lost members, add caught-up
+ * learners, hand over to the preferred primary, and remove non-target members once all targets are
+ * members. Owned by the group's shard.
  */
 public final class Membership {
     private final GroupContext group;
@@ -30,7 +30,10 @@ public final class Membership {
         this.environment = environment;
     }
 
-    /** The next change, or null. For a hand-over a place of {@link HandOvers} was taken. */
+    /**
+     * Returns the next change, or null. For a hand-over, a slot of {@link HandOvers} has been
+     * acquired.
+     */
     public @Nullable Change next(Primary lead, long nowNanos) {
         Set<NodeId> lost = lead.lostMembers();
         if (!lost.isEmpty()) {
@@ -55,10 +58,10 @@ public final class Membership {
                             : lead.config().targetsIndex());
         }
         if (lead.teaching().count() > 0 && !environment.handOvers().isAt(Leave.GIVES_LEADS)) {
-            return null; // whoever is being taught would have to begin anew
+            return null; // learners would have to restart their catch-up
         }
         if (lead.loans().areOutside()) {
-            return null; // another primary would not know of them
+            return null; // a new primary would not know about these read leases
         }
         NodeId heir = heir(lead, nowNanos);
         if (heir != null) {
@@ -73,8 +76,8 @@ public final class Membership {
     }
 
     /**
-     * Who ought to lead instead, and can: the preferred primary, else any target if this node is
-     * none and all targets hold the group. Anybody who can if this process is about to stop.
+     * Chooses an eligible successor: the preferred primary; else any target, if this node is not a
+     * target and all targets are members. During a shutdown, any eligible member.
      */
     private @Nullable NodeId heir(Primary lead, long nowNanos) {
         PgConfig config = lead.config();
@@ -112,8 +115,8 @@ public final class Membership {
     }
 
     /**
-     * Members that are no targets, once nobody needs them. The primary itself is never among them:
-     * it hands over first.
+     * Returns the non-target members that are no longer needed. Never includes the primary, which
+     * hands over first.
      */
     private Set<NodeId> extra(Primary lead) {
         PgConfig config = lead.config();
@@ -126,7 +129,7 @@ public final class Membership {
         return extra;
     }
 
-    /** Whether the lead and the members are what the planner wants, as far as is known. */
+    /** Whether the primary and the members match the planner's placement. */
     public boolean isSettled(PgConfig config) {
         return !environment.handOvers().isAt(Leave.GIVES_LEADS)
                 && config.preferred().equals(environment.self().node())

@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ORWRITE at a primary (ADR 11): whole blocks are read, the bits are set, and the result is an
- * entry like a write's, also if no bit was new: what is answered rests on contents that are
- * committed, and on a lead that was still this one. Owned by the group's shard.
+ * ORWRITE at a primary (ADR 11): reads whole blocks, sets the bits, and appends the result as a
+ * write. An entry is appended even if no bit changed, which proves that the reply is based on
+ * committed contents and a current term. Owned by the group's shard.
  */
 final class OrRequests {
     private final Primary primary;
@@ -29,9 +29,10 @@ final class OrRequests {
     }
 
     /**
-     * Does it when the blocks are free. The checksums of its data were verified.
+     * Executes the request once the blocks are unlocked. The caller has verified the data's
+     * checksums.
      *
-     * @param isDropped whether the request has its answer already
+     * @param isDropped whether the request has already been completed
      */
     void admit(
             PgRequest.OrWrite what,

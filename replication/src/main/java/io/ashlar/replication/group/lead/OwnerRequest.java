@@ -11,27 +11,27 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request on its way. {@code answered} guards against two answers. */
+/** An in-flight request from a volume's owner. {@code answered} prevents a second reply. */
 final class OwnerRequest {
     final PgRequest what;
     final RequestOrigin origin;
 
-    /** The blocks that it is about; null if it is about a volume or the group. */
+    /** The affected blocks, or null for a request about a whole volume or group. */
     final @Nullable BlockRange range;
 
     final Consumer<Optional<PgReply>> answer;
     final long cameNanos;
 
-    /** Whether a host waits for it, so that other work should give way. */
+    /** Whether this is host I/O, to which background work yields. */
     final boolean isForHost;
 
     boolean answered;
 
-    /** Known once it is admitted. */
+    /** Set on admission. */
     BlockCipher cipher = BlockCipher.NONE;
 
     /**
-     * @param isOfHost whether a host waits for it if it is about blocks
+     * @param isOfHost whether the request counts as host I/O, provided that it has a block range
      */
     OwnerRequest(
             PgRequest what,

@@ -53,11 +53,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process leads a group, for one lead: it makes the members equal (reconcile), then numbers
- * entries, sends them to every member in parallel and commits them in order when all hold them. It
- * lives until the lead ends; callbacks that come later find it closed. Reconcile's entries are in
- * {@link Reconciliation}, requests in {@link Requests}, learners in {@link CatchUp}, what nobody
- * waits for in {@link Upkeep}. Owned by the group's shard.
+ * One term of this process as a group's primary. It first reconciles the members. Then it numbers
+ * entries, sends them to all members in parallel, and commits them in order once all members have
+ * them. Callbacks that run after the term has ended find it closed. See {@link Reconciliation},
+ * {@link Requests}, {@link CatchUp} for learners, and {@link Upkeep} for background tasks. Owned by
+ * the group's shard.
  *
  * <pre>
  *   AWAIT_PROMISES ──all members promised──▶ RECONCILING ──all named ranges committed──▶ SERVING
@@ -73,19 +73,18 @@ public final class Primary implements Lead {
     }
 
     /**
-     * Contents are written again in pieces that end at multiples of this: no write that is one step
-     * goes beyond such an end (an aligned mebibyte), and a message has room for a piece. A trim may
-     * be of a whole chunk.
+     * Reconcile rewrites ranges in pieces aligned to this size (1 MiB). No atomic write crosses
+     * such a boundary, and a piece fits in one message. A trim may cover a whole chunk.
      */
     private static final int RECONCILE_BLOCKS = (1 << 20) / Sizes.BLOCK_BYTES;
 
     /**
-     * Without an answer for so many resend times, all that is pending goes out again; a lost stream
-     * does it at once.
+     * Pending entries are resent after this many resend intervals without a reply, or immediately
+     * after a reconnect.
      */
     private static final int RESEND_TIMES = 4;
 
-    /** An entry that is not committed. */
+    /** An uncommitted entry. */
     private static final class Pending {
         final LogEntry entry;
         final Blocks blocks;
@@ -130,15 +129,15 @@ public final class Primary implements Lead {
     private long nextSequence;
     private long committedTold;
 
-    /** Of this process's own device. */
+    /** For the local device. */
     private final HungDeviceDetector standstill = new HungDeviceDetector();
 
     private long tickedNanos;
 
-    /** The newest entry that some member perhaps has in its cache only. */
+    /** The newest entry that some member may not have fsynced. */
     private long cachedThrough;
 
-    /** The newest one that all had on stable storage when it was committed. */
+    /** The newest entry that was durable on all members when it was committed. */
     private long forcedThrough;
 
     public Primary(
@@ -174,12 +173,13 @@ public final class Primary implements Lead {
         takeMembers();
     }
 
-    // ---- life
+    // ---- lifecycle
 
     /**
-     * Asks the members to promise. Called once, after construction.
+     * Requests promises from the members. Called once, after construction.
      *
-     * @param formerSinceNanos since when this process knew the configuration before this lead
+     * @param formerSinceNanos when this process learned of the configuration that preceded this
+     *     term
      */
     public void start(long formerSinceNanos) {
         environment.counters().leads.increment();
@@ -199,8 +199,8 @@ public final class Primary implements Lead {
     }
 
     /**
-     * The lead is over. What is pending is decided by whoever leads next; askers are told to look
-     * for it.
+     * Ends the term. The next primary decides the outcome of pending entries, and requesters are
+     * redirected to it.
      */
     public void close() {
         closed = true;
@@ -256,7 +256,7 @@ public final class Primary implements Lead {
         return loans;
     }
 
-    /** Whether the process is a member that follows, as far as it has told. */
+    /** Whether the process is a member and has reported no failure. */
     boolean isSound(ProcessId process) {
         return members.isSound(process);
     }
@@ -265,7 +265,9 @@ public final class Primary implements Lead {
         return state == State.SERVING ? GroupStatus.Role.PRIMARY : GroupStatus.Role.RECONCILING;
     }
 
-    /** A newer configuration of the same lead. What is pending goes out again under its epoch. */
+    /**
+     * Applies a newer configuration of the same term, and resends pending entries under its epoch.
+     */
     public void onConfig(PgConfig newer) {
         boolean shrinks = newer.members().size() < config.members().size();
         config = newer;
@@ -285,20 +287,20 @@ public final class Primary implements Lead {
         }
     }
 
-    /** The planner wants other targets, or another primary; the configuration is as it was. */
+    /** Applies new targets or a new preferred primary. The configuration itself is unchanged. */
     public void onPlacement(PgConfig newer) {
         config = newer;
         teaching.forgetStrangers(newer);
     }
 
-    /** This node's view has moved on from a former one. */
+    /** Called after this node's view of the control state has changed. */
     public void onView(ControlState former) {
         requests.onView();
         tryCommit();
         upkeep.forEach(work -> work.onView(former));
     }
 
-    /** A proposal of this lead was decided, and the lead goes on. */
+    /** Resumes after one of this term's proposals has been decided and the term continues. */
     public void resume() {
         if (isServing() && !group.handsOver()) {
             requests.resume();
@@ -336,8 +338,7 @@ public final class Primary implements Lead {
         if (reply.lastSequence() < replica.committed()
                 && environment.rules().has(Rule.HELD_COMMITTED)) {
             LOG.error(
-                    "{}: the log of {} ends at {}, but {} was committed with it; it is taken out,"
-                            + " and learns anew",
+                    "{}: the log of {} ends at {}, but {} was committed with it; removing it so that it catches up again",
                     pg,
                     from,
                     reply.lastSequence(),
@@ -399,7 +400,7 @@ public final class Primary implements Lead {
                 && reconciliation.isAppended()
                 && pending.isEmpty()) {
             state = State.SERVING;
-            force(_ -> {}); // perhaps the set has shrunk
+            force(_ -> {}); // the in-sync set may have shrunk
             requests.resume();
             upkeep.forEach(Upkeep::onServing);
         }
@@ -407,21 +408,24 @@ public final class Primary implements Lead {
 
     // ---- entries
 
-    /** The marks that hold after the newest entry. */
+    /** Returns the compare marks that are valid after the newest entry. */
     CompareMarks marks() {
         return marks;
     }
 
     /**
-     * Appends the contents that the range has already in its layer, or should have: a WRITE, a TRIM
-     * if the layer has none of the blocks, or a HIDE if all are zeros. Marks go on holding.
+     * Appends an entry that rewrites a range with its current, or correct, contents: a TRIM if the
+     * layer has none of the blocks, a HIDE if all are zero, else a WRITE. Compare marks stay valid.
      */
     @Override
     public void appendContents(BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply) {
         appendContents(range, blocks, marks.of(range), reply);
     }
 
-    /** Likewise, after which these marks hold for the range. */
+    /**
+     * Like {@link #appendContents(BlockRange, Blocks, Consumer)}, but replaces the range's compare
+     * marks.
+     */
     void appendContents(
             BlockRange range,
             Blocks blocks,
@@ -460,9 +464,9 @@ public final class Primary implements Lead {
     }
 
     /**
-     * Likewise, with marks.
+     * Appends an entry with compare marks.
      *
-     * @param holding every mark that holds for the range after it
+     * @param holding all marks that are valid for the range after the entry
      */
     void append(
             LogEntry.Kind kind,
@@ -474,8 +478,8 @@ public final class Primary implements Lead {
     }
 
     /**
-     * Appends what a host writes. It may be cached if the volume's durability is that, and as long
-     * as another node has it too.
+     * Appends a host's write. It may be acknowledged without fsync if the volume's durability
+     * allows it and another node also has it.
      */
     void write(
             LogEntry.Kind kind,
@@ -487,9 +491,9 @@ public final class Primary implements Lead {
     }
 
     /**
-     * The same for whole blocks.
+     * Appends a host's write of whole blocks.
      *
-     * @param origin the request that has exactly these blocks, if there is one
+     * @param origin the request that carried exactly these blocks, if any
      */
     void writeWhole(
             BlockRange range,
@@ -517,8 +521,8 @@ public final class Primary implements Lead {
     }
 
     /**
-     * Tells when all that is committed is on stable storage, at every member: an entry that changes
-     * nothing is there then, and each has its log in order.
+     * Replies once all committed entries are durable on every member. Appends a no-op entry that is
+     * fsynced; members persist their logs in order.
      */
     void force(Consumer<PgReply> reply) {
         LogEntry last = replica.newest();
@@ -534,12 +538,16 @@ public final class Primary implements Lead {
                 marks.of(range),
                 !environment.rules().has(Rule.FLUSH_FORCES),
                 null,
-                _ -> reply.accept(PgReply.DONE)); // also where the group takes no writes
+                _ ->
+                        reply.accept(
+                                PgReply
+                                        .DONE)); // also succeeds if the group is not accepting
+                                                 // writes
     }
 
     /**
-     * Numbers an entry, stores it and sends it to all that need it. {@code reply} is told when it
-     * is decided.
+     * Numbers an entry, stores it, and sends it to members and learners. {@code reply} is called
+     * when it commits.
      */
     private void append(
             LogEntry.Kind kind,
@@ -592,7 +600,10 @@ public final class Primary implements Lead {
         environment.transport().sendToAll(Lane.DATA, members.nodes().tailSet(node, false), prepare);
     }
 
-    /** A member could not resolve a reference, and has ignored every entry since. */
+    /**
+     * Resends after a member failed to resolve a reference. The member has ignored every entry
+     * since.
+     */
     public void onDataMissing(ProcessId from, DataMissing missing) {
         Members.Fellow member = members.on(from.node());
         if (missing.leadEpoch() == leadEpoch && member != null && member.process.equals(from)) {
@@ -647,7 +658,10 @@ public final class Primary implements Lead {
         }
     }
 
-    /** Commits, in order, what all members of the configuration (and of a proposed one) hold. */
+    /**
+     * Commits, in order, the entries that all members of the current and any proposed configuration
+     * have.
+     */
     void tryCommit() {
         boolean committedAny = false;
         while (!closed && !pending.isEmpty() && !loans.areOutside()) {
@@ -713,7 +727,6 @@ public final class Primary implements Lead {
         return missing == 0 || (!environment.rules().has(Rule.ALL_MEMBERS) && missing == 1);
     }
 
-    /** Whether an uncommitted entry changes these blocks. */
     @Override
     public boolean isUncommitted(BlockRange range) {
         for (Pending item : pending) {
@@ -724,7 +737,6 @@ public final class Primary implements Lead {
         return false;
     }
 
-    /** Ranges of all uncommitted entries. */
     @Override
     public List<BlockRange> uncommittedRanges() {
         List<BlockRange> ranges = new ArrayList<>(pending.size());
@@ -740,15 +752,15 @@ public final class Primary implements Lead {
     }
 
     /**
-     * Whether this process may read from its own store at this instant: every member has a fresh
-     * answer to its name.
+     * Whether local reads are currently allowed: every member has recently renewed this process's
+     * lease.
      */
     @Override
     public boolean hasLease() {
         return hasLease(0);
     }
 
-    /** Whether it may, and may go on for so long whatever the members do. */
+    /** Whether the lease stays valid for at least this long without renewal. */
     boolean hasLease(long forNanos) {
         if (closed || group.handsOver() || !members.giveLease(forNanos)) {
             return false;
@@ -761,35 +773,33 @@ public final class Primary implements Lead {
         return true;
     }
 
-    /** Whether the group takes data that nobody waits for. */
     @Override
     public boolean takesMore() {
         return config.members().size() >= group.inSyncMin() && isWritable();
     }
 
-    /** Whether all members' devices take writes, as far as they told. */
     @Override
     public boolean isWritable() {
         return replica.device().space().writable() && members.areWritable();
     }
 
-    /** Whether a backup could lead as well as this process does. */
+    /** Whether a backup is eligible to become primary. */
     boolean canLead(NodeId node, long nowNanos) {
         return members.canLead(node, replica.committed(), nowNanos);
     }
 
-    // ---- timers and streams
+    // ---- timers and connections
 
-    /** Members that must be taken out. */
+    /** Returns the members to remove. */
     Set<NodeId> lostMembers() {
         return members.lost();
     }
 
     /**
-     * Looks who stores nothing for long while another has what it lacks: nobody is to wait for such
-     * a one any more. Where all stand still nobody is to blame.
+     * Detects members whose device has long failed to store an entry that another member has, so
+     * that they can be removed. If all members stall, none is removed.
      *
-     * @return why this process should leave the group, if it is the one
+     * @return the reason to leave the group, if the local device is hung
      */
     public Optional<String> lookForStandstill(long nowNanos) {
         long stepNanos = Math.min(nowNanos - tickedNanos, 4 * environment.settings().tickNanos());
@@ -804,7 +814,10 @@ public final class Primary implements Lead {
         }
         standstill.look(hasAnother && !isStored, stepNanos);
         return standstill.isTooLong()
-                ? Optional.of("device " + replica.device().id() + " has stored nothing for long")
+                ? Optional.of(
+                        "device "
+                                + replica.device().id()
+                                + " is hung: it has stopped completing writes")
                 : Optional.empty();
     }
 
@@ -841,7 +854,7 @@ public final class Primary implements Lead {
         upkeep.forEach(work -> work.onTick(nowNanos));
     }
 
-    /** Whether a tick would find nothing to do while all members are heard. */
+    /** Whether ticks can be skipped while all members are reachable. */
     public boolean isAtRest(long nowNanos) {
         return state == State.SERVING
                 && pending.isEmpty()
@@ -853,7 +866,10 @@ public final class Primary implements Lead {
                 && members.all().stream().noneMatch(member -> member.failed);
     }
 
-    /** A new stream to a process stands; what was sent by the former may be lost. */
+    /**
+     * Called when a connection to a peer is established. Messages sent on the previous one may be
+     * lost.
+     */
     public void onConnected(ProcessId peer) {
         teaching.onConnected(peer);
         Members.Fellow member = members.on(peer.node());
@@ -867,7 +883,7 @@ public final class Primary implements Lead {
         }
     }
 
-    /** Sends again what the member has not confirmed. */
+    /** Resends the entries that the member has not acknowledged. */
     private void resend(Members.Fellow member) {
         member.sentNanos = environment.clock().nanos();
         for (Pending item : pending) {

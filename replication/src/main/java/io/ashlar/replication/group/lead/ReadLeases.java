@@ -19,40 +19,43 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Who else may read a group's blocks, as its primary knows: members borrow that right for less than
- * a second at a time, and answer reads meanwhile without asking (see {@link NearReads}). What makes
- * such reads linearizable is one invariant: <em>whoever may read holds every write that was
- * acknowledged</em>. It rests on these rules.
+ * A primary's record of the read leases that it has granted. A lease lasts less than a second,
+ * during which a backup serves reads without contacting the primary (see {@link NearReads}). One
+ * invariant makes these reads linearizable: <em>every lease holder has every acknowledged
+ * write</em>. Three rules maintain it.
  *
  * <ul>
- *   <li>A loan ends before the lease ends under which it was given. So while it lasts no other
- *       process can have taken the lead by waiting out a grace.
- *   <li>Nothing is committed while one may still read who is no member any more. A new lead knows
- *       of no loans, so it takes all members for borrowers until they promise; and whoever was a
- *       member before, until a loan of that time has ended.
- *   <li>An access epoch is confirmed when all loans are back, and from then on only who knows of it
- *       gets one: a deposed owner may ask for what has been overwritten in another layer.
+ *   <li>A read lease expires before the primary's own lease does, so no other process can have
+ *       become primary by waiting out the grace period.
+ *   <li>Nothing is committed while a former member may still hold a read lease. A new term has no
+ *       record of earlier leases, so it assumes that each member holds one until it promises, and
+ *       that former members hold one until any such lease must have expired.
+ *   <li>An access epoch is confirmed only after all read leases have been returned, and new ones go
+ *       only to backups whose view includes that epoch. Otherwise a deposed owner could read blocks
+ *       that have since been overwritten in another layer.
  * </ul>
  *
- * <p>Owned by the group's shard, and lives as long as a lead.
+ * <p>Lives for one term. Owned by the group's shard.
  */
 public final class ReadLeases {
     private final Primary primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
 
-    /** How long this process counts on a loan, for the case that its clock is the faster one. */
+    /**
+     * How long the primary treats a read lease as held, with a margin for clock rate differences.
+     */
     private final long heldNanos;
 
-    /** Members that may read, and until when. */
+    /** The expiry time of each member's lease. */
     private final Map<ProcessId, Long> ends = new LinkedHashMap<>();
 
-    /** Whether some process that is no member may read, and until when. */
+    /** Whether a non-member may still hold a lease, and until when. */
     private boolean isOutside;
 
     private long outsideEndNanos;
 
-    /** What waits until nobody may read. */
+    /** Tasks waiting for all leases to end. */
     private List<Runnable> recalls = new ArrayList<>();
 
     private long recallId;
@@ -66,9 +69,9 @@ public final class ReadLeases {
     }
 
     /**
-     * A lead begins.
+     * Starts a term.
      *
-     * @param formerSinceNanos since when this process knew the configuration before it
+     * @param formerSinceNanos when this process learned of the preceding configuration
      */
     void begin(PgConfig config, long formerSinceNanos) {
         if (config.epoch() == 1 || !environment.rules().has(Rule.LOAN_INHERITED)) {
@@ -90,13 +93,16 @@ public final class ReadLeases {
         isOutside = true;
     }
 
-    /** It has promised this lead, or said that it can hold no more: it reads no more. */
+    /**
+     * Records that a member has no lease: it promised this term, returned the lease, or reported a
+     * failure.
+     */
     void onEnd(ProcessId member) {
         ends.remove(member);
         settle();
     }
 
-    /** Members have come or gone. */
+    /** Handles a membership change. */
     void onConfig(PgConfig config) {
         ends.entrySet()
                 .removeIf(loan -> {
@@ -108,7 +114,7 @@ public final class ReadLeases {
                 });
     }
 
-    /** Whether one of these members may read, so that writes would wait if it were taken out. */
+    /** Whether any of these members holds a lease, so that removing it would stall writes. */
     boolean areWith(Set<NodeId> members) {
         long now = environment.clock().nanos();
         return environment.rules().has(Rule.LOAN_OUTLIVED)
@@ -118,7 +124,10 @@ public final class ReadLeases {
                                         && now - loan.getValue() < 0);
     }
 
-    /** Whether one may read who gets no new entries: nothing may be committed meanwhile. */
+    /**
+     * Whether a non-member may hold a lease. It receives no new entries, so nothing may be
+     * committed meanwhile.
+     */
     boolean areOutside() {
         if (isOutside && environment.clock().nanos() - outsideEndNanos >= 0) {
             isOutside = false;
@@ -128,7 +137,7 @@ public final class ReadLeases {
 
     public void onBorrow(ProcessId from, Borrow borrow) {
         boolean isSettled = recalls.isEmpty() && !group.isChanging() && primary.isServing();
-        // Who is no target will be taken out soon.
+        // A member that is not a target will soon be removed.
         boolean stays =
                 primary.config().targets().contains(from.node())
                         || !environment.rules().has(Rule.LOAN_OUTLIVED);
@@ -156,7 +165,7 @@ public final class ReadLeases {
         }
     }
 
-    /** Has all loans given back; goes on when nobody but this process may read. */
+    /** Recalls all leases, and runs the task once none is outstanding. */
     void recall(Runnable then) {
         if (!environment.rules().has(Rule.LOAN_RECALLED)) {
             then.run();
@@ -182,12 +191,12 @@ public final class ReadLeases {
         }
     }
 
-    /** Whether nothing waits for the end of a loan. */
+    /** Whether nothing is waiting for a lease to end. */
     boolean isAtRest() {
         return recalls.isEmpty() && !areOutside();
     }
 
-    /** Goes on if no loan is left. */
+    /** Runs the waiting tasks if no lease is outstanding. */
     void settle() {
         if (recalls.isEmpty()) {
             return;

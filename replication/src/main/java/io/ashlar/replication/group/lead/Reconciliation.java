@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Reconciliation {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciliation.class);
 
-    /** Reads of one group at a time. */
+    /** Maximum concurrent reads per group. */
     private static final int READS_MAX = 8;
 
     private record Piece(BlockRange range, Permit permit) {}
@@ -99,7 +99,7 @@ final class Reconciliation {
 
     private void onGranted() {
         Piece piece = waiting;
-        if (piece != null) { // else the lead has ended
+        if (piece != null) { // otherwise the term has ended
             waiting = null;
             read(piece);
             readMore();
@@ -127,10 +127,13 @@ final class Reconciliation {
         readMore();
     }
 
-    /** No member has the whole range intact; each of its blocks may still be intact somewhere. */
+    /**
+     * No member has the whole range intact. Retries block by block, since each may be intact on
+     * some member.
+     */
     private void onDamaged(BlockRange range) {
         if (range.count() == 1) {
-            // Nothing can be made equal. Reads of the block fail until it is written again.
+            // The block cannot be reconciled. Reads of it fail until it is overwritten.
             LOG.error(
                     LogMarkers.READ_FAILED,
                     "{}: no member has an intact copy of {}",

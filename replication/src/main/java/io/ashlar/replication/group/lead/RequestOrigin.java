@@ -2,5 +2,7 @@ package io.ashlar.replication.group.lead;
 
 import io.ashlar.common.ProcessId;
 
-/** The process that sent a request, and the id under which it keeps it until it is answered. */
+/**
+ * The process that sent a request, and the id under which it retains the request until the reply.
+ */
 public record RequestOrigin(ProcessId process, long requestId) {}

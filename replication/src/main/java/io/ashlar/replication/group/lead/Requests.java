@@ -38,11 +38,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What owners ask of a primary: it checks their access epochs, widens writes to whole blocks, reads
- * under the lease, and mends what it finds damaged. Owned by the group's shard.
+ * Executes owners' requests at a primary: checks access epochs, pads writes to whole blocks, reads
+ * under the lease, and repairs corrupt blocks. Owned by the group's shard.
  */
 public final class Requests {
-    /** Requests that wait for a lead to serve; more are turned away to look again. */
+    /** Maximum requests queued until the primary is serving. Further ones are redirected. */
     private static final int WAITING_MAX = 4_096;
 
     private record FenceWait(OwnerRequest fence, Set<OwnerRequest> older) {}
@@ -62,20 +62,20 @@ public final class Requests {
     private final SnapshotRequests snapshots;
     private final Map<VolumeId, Long> installed = new HashMap<>();
 
-    /** Volumes with an installed access epoch that perhaps this node's view does not show yet. */
+    /** Volumes whose installed access epoch may not be in this node's view yet. */
     private final Set<VolumeId> unseen = new HashSet<>();
 
     private final Set<OwnerRequest> writes = new LinkedHashSet<>();
 
-    /** Reads being fetched; remembered only to be turned away when the lead ends. */
+    /** In-flight reads, tracked so that they can be redirected when the term ends. */
     private final Set<OwnerRequest> reads = new LinkedHashSet<>();
 
     private final List<FenceWait> fences = new ArrayList<>();
 
-    /** Fences that wait until no backup may read. */
+    /** Fences waiting for the backups' read leases to end. */
     private final Set<OwnerRequest> recalling = new LinkedHashSet<>();
 
-    /** What is to be done once reads that were under way have ended. */
+    /** Tasks waiting for earlier reads to complete. */
     private final List<ReadWait> readWaits = new ArrayList<>();
 
     private List<OwnerRequest> waitingToServe = new ArrayList<>();
@@ -111,8 +111,8 @@ public final class Requests {
     }
 
     /**
-     * Takes a request. {@code answer} gets its reply, or nothing if this process does not lead any
-     * more.
+     * Accepts a request. {@code answer} receives the reply, or empty if this process is no longer
+     * the primary.
      */
     public void submit(PgRequest what, RequestOrigin origin, Consumer<Optional<PgReply>> answer) {
         group.stir();
@@ -134,13 +134,13 @@ public final class Requests {
         }
     }
 
-    /** Snapshots are read by what copies them, and no host sees a volume that is imported. */
+    /** Snapshot reads and writes to a volume being imported are background I/O. */
     private boolean isOfHost(PgRequest what) {
         return !(what instanceof PgRequest.ReadSnapshot)
                 && !group.view().imports().running().containsKey(what.volume());
     }
 
-    /** Admits what came while the lead did not serve, or was perhaps handed over. */
+    /** Admits the requests that were queued during reconcile or a proposed hand-over. */
     void resume() {
         List<OwnerRequest> waited = waitingToServe;
         waitingToServe = new ArrayList<>();
@@ -200,17 +200,17 @@ public final class Requests {
         }
     }
 
-    /** The request is judged again when there is a newer view. */
+    /** Queues a request to be admitted again under the next view. */
     void awaitView(OwnerRequest request) {
         waitingForView.add(request);
     }
 
-    /** What the request may find must stay until it has its answer. */
+    /** Registers a read, so that the blocks it may access are not reclaimed before it completes. */
     void beginRead(OwnerRequest request) {
         reads.add(request);
     }
 
-    /** Tells how long hosts wait; what was not served says nothing about that. */
+    /** Records the latency of a host request. Requests that were not served are not counted. */
     private void noteEnd(OwnerRequest request, @Nullable PgReply reply) {
         if (!request.isForHost) {
             return;
@@ -228,10 +228,7 @@ public final class Requests {
         }
     }
 
-    /**
-     * Goes on when every read that is under way has ended. One that found nothing in the newest
-     * layer looks below it, where what has been overwritten since must stay as long.
-     */
+    /** Runs the task once all in-flight reads have completed. See {@link Lead#afterReads}. */
     void afterReads(Runnable then) {
         if (reads.isEmpty() || !environment.rules().has(Rule.RECLAIM_AFTER_READS)) {
             then.run();
@@ -243,8 +240,8 @@ public final class Requests {
     // ---- admission
 
     /**
-     * The lowest access epoch that is taken for a volume: what was installed here, or stands in
-     * this node's view.
+     * Returns the lowest access epoch accepted for a volume: the higher of the installed one and
+     * the one in this node's view.
      */
     private long accessFloor(VolumeId volume) {
         VolumeRecord record = group.view().volumes().get(volume);
@@ -252,7 +249,7 @@ public final class Requests {
         return Math.max(inView, installed.getOrDefault(volume, 0L));
     }
 
-    /** Whether this node's view shows every access epoch that was installed here. */
+    /** Whether this node's view includes every access epoch that was installed here. */
     boolean showsFences() {
         unseen.removeIf(volume -> {
             VolumeRecord record = group.view().volumes().get(volume);
@@ -311,7 +308,8 @@ public final class Requests {
             ChunkId chunk = range.chunk();
             boolean isBeyond =
                     chunk.index() >= volume.chunkCount()
-                            && chunk.layer() == volume.layer() // else it was made smaller since
+                            && chunk.layer()
+                                    == volume.layer() // otherwise the volume has been shrunk since
                             && environment.rules().has(Rule.GROWTH_SHOWN);
             if (chunk.layer() > volume.layer() || isBeyond) {
                 waitingForView.add(request);
@@ -323,7 +321,7 @@ public final class Requests {
             }
             int chunkBlocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
             if (range.end() > chunkBlocks || !group.holds(volume, chunk.index())) {
-                finish(request, new PgReply.Refused(range + " does not lie in " + pg));
+                finish(request, new PgReply.Refused(range + " is not in " + pg));
                 return;
             }
         }
@@ -335,7 +333,7 @@ public final class Requests {
             case PgRequest.Trim trim -> admitTrim(request, trim);
             case PgRequest.Read _ -> read(request);
             case PgRequest.ReadSnapshot _, PgRequest.ListChanges _, PgRequest.ListOwn _ -> {
-                // are on their way already
+                // dispatched above
             }
             case PgRequest.Fence fence -> admitFence(request, fence);
             case PgRequest.Force _ -> {
@@ -346,8 +344,8 @@ public final class Requests {
     }
 
     /**
-     * Whether the request needs the contents of a volume whose key this node cannot open; if so, it
-     * is answered, and comes again. What needs none goes on.
+     * Replies Busy and returns true if the request needs the contents of a volume whose key this
+     * node cannot unwrap. The owner retries it.
      */
     private boolean isClosed(OwnerRequest request, VolumeRecord volume) {
         if (request.what instanceof PgRequest.Fence
@@ -365,8 +363,8 @@ public final class Requests {
     }
 
     /**
-     * Whether the group takes changes now; if not, the request is answered. What makes room is
-     * taken from devices that are full, too: they keep room for that.
+     * Whether the group accepts writes. If not, completes the request with an error. Operations
+     * that free space are accepted on full devices, which keep a reserve for them.
      */
     private boolean takesWrites(OwnerRequest request, boolean makesRoom) {
         if (primary.config().members().size() < group.inSyncMin()) {
@@ -414,10 +412,7 @@ public final class Requests {
                 });
     }
 
-    /**
-     * Reads the blocks whose edges the write leaves alone, and writes them whole. The range is held
-     * meanwhile.
-     */
+    /** Pads an unaligned write to whole blocks by read-modify-write, with the range locked. */
     private void widen(OwnerRequest request, PgRequest.Write write, BlockRange range) {
         boolean held = environment.rules().has(Rule.WIDEN_HELD);
         if (!held) {
@@ -427,7 +422,7 @@ public final class Requests {
                 range,
                 stored -> {
                     if (isDropped(request)) {
-                        // It has its answer.
+                        // Already completed.
                     } else if (stored == null) {
                         finish(request, new PgReply.Unrecovered(range + " has no intact copy"));
                     } else {
@@ -475,7 +470,7 @@ public final class Requests {
                 reply -> finish(request, reply));
     }
 
-    /** One that compares, or settles a comparison. */
+    /** Admits a COMPARE AND WRITE, or the request that settles one. */
     private void admitCompare(OwnerRequest request, PgRequest what) {
         if (!takesWrites(request, what instanceof PgRequest.Settle)) {
             return;
@@ -507,10 +502,11 @@ public final class Requests {
     }
 
     /**
-     * Trims a range that is held. Where nothing is stored or visible, the trim changes nothing and
-     * is answered like a read, without a log entry (docs/protocol.md, "Discards").
+     * Trims a locked range. Where nothing is stored or visible, the trim changes nothing and is
+     * answered like a read, without a log entry (docs/protocol.md, "Discards").
      *
-     * @param isShown whether something lies below that has to be hidden, since a snapshot needs it
+     * @param isShown whether an older layer has blocks in the range, which must be hidden because a
+     *     snapshot still needs them
      */
     private void trim(OwnerRequest request, BlockRange range, boolean isShown) {
         if (isShown || primary.isUncommitted(range)) {
@@ -544,7 +540,7 @@ public final class Requests {
         gate.release(range);
     }
 
-    /** Whether a request that waited must not go on; it has its answer then. */
+    /** Whether a request that has waited must be dropped. If so, it has been completed. */
     private boolean isDropped(OwnerRequest request) {
         if (closed || request.answered) {
             return true;
@@ -554,7 +550,8 @@ public final class Requests {
             return true;
         }
         if (isFrozen(request)) {
-            // A copy of one that was answered before the snapshot: what it would write is there.
+            // A duplicate of a request that completed before the snapshot, so its data is already
+            // written.
             finish(request, new PgReply.Busy("its layer is frozen"));
             return true;
         }
@@ -565,7 +562,7 @@ public final class Requests {
         return request.range != null && seen.isFrozen(request.range.chunk());
     }
 
-    /** Whether the data is not what its checksums say; if so, the request is answered. */
+    /** Verifies the data's checksums. On a mismatch, completes the request and returns true. */
     private boolean isDamaged(OwnerRequest request, int offset, Payload data, int[] checksums) {
         int at = 0;
         int piece = 0;
@@ -586,8 +583,8 @@ public final class Requests {
     }
 
     /**
-     * Confirms when all writes that were taken under a lower access epoch are decided; what only
-     * waits is refused.
+     * Confirms the fence once all writes admitted under a lower access epoch have completed. Those
+     * still waiting for a lock are rejected.
      */
     private void admitFence(OwnerRequest request, PgRequest.Fence fence) {
         recalling.add(request);
@@ -710,7 +707,7 @@ public final class Requests {
                 PartBlocks.reply(offset, length, range, request.cipher.open(range, blocks)));
     }
 
-    // ---- wake-ups
+    // ---- callbacks
 
     void onCommit() {
         List<OwnerRequest> waited = waitingForCommit;
@@ -729,7 +726,7 @@ public final class Requests {
         }
     }
 
-    /** Whether nothing that was asked is undecided. */
+    /** Whether no request is outstanding. */
     boolean isAtRest() {
         return waitingToServe.isEmpty()
                 && waitingForView.isEmpty()

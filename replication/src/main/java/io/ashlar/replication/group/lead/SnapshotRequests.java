@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a primary is asked about snapshots: their contents, where two differ, and what only one
- * shows. Owned by the group's shard.
+ * Serves snapshot requests at a primary: reads, differences between two snapshots, and blocks
+ * exclusive to one. Owned by the group's shard.
  */
 final class SnapshotRequests {
     private final PgId pg;
@@ -49,9 +49,9 @@ final class SnapshotRequests {
     }
 
     /**
-     * Reads from the layers of a snapshot. They do not change, so neither lease nor fence matters:
-     * whoever knows the snapshot, and led then or later, has all of it. What is read is trimmed
-     * once the snapshot is deleted, so that must not have happened before it was fetched.
+     * Reads from a snapshot's layers. They are immutable, so no lease or fence is needed: any
+     * primary whose view contains the snapshot has all of its data. Its blocks are trimmed once it
+     * is deleted, so the snapshot must still exist after the read.
      */
     void read(OwnerRequest request, PgRequest.ReadSnapshot read, VolumeRecord volume) {
         SnapshotRecord snapshot = volume.layers().readable(read.chunk().layer());
@@ -66,7 +66,7 @@ final class SnapshotRequests {
         BlockRange range = java.util.Objects.requireNonNull(request.range);
         if (snapshot == null || !group.isPlaceOf(volume, read.chunk().index())) {
             requests.finish(
-                    request, new PgReply.Refused("no snapshot shows " + range + " any more"));
+                    request, new PgReply.Refused("no snapshot contains " + range + " any more"));
             return;
         }
         requests.beginRead(request);
@@ -85,7 +85,10 @@ final class SnapshotRequests {
                 });
     }
 
-    /** Whether the volume is coming here: who asks may know already that it is there. */
+    /**
+     * Whether the volume is moving into this pool. The requester may have a newer view in which the
+     * move is complete.
+     */
     private boolean mayArrive(VolumeRecord volume) {
         return volume.pool() != pg.pool() && PoolMoves.mayLieIn(group.view(), volume, pg.pool());
     }
@@ -140,10 +143,10 @@ final class SnapshotRequests {
     }
 
     /**
-     * Answers a question about snapshots. Like reads of them it needs no lease, and what it looks
-     * at must stay meanwhile.
+     * Serves a snapshot query. Like a snapshot read, it needs no lease, and the snapshots must
+     * still exist when it completes.
      *
-     * @param of chunks that name the snapshots, the first one with the volume that is looked at
+     * @param of chunks that identify the snapshots; the first belongs to the volume to scan
      */
     private void look(OwnerRequest request, List<ChunkId> of, int count, ChunkLook look) {
         VolumeRecord volume = group.view().volumes().get(of.getFirst().volume());
@@ -177,7 +180,9 @@ final class SnapshotRequests {
                 : chunk.layer() > volume.layer();
     }
 
-    /** The layers of the snapshot, or of the volume as it is now, that has this newest one. */
+    /**
+     * Returns the layers of the snapshot, or of the live volume, whose newest layer is the chunk's.
+     */
     private List<LayerSpan> shownBy(ChunkId chunk) {
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
         if (volume == null) {

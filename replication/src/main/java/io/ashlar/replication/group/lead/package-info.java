@@ -1,6 +1,6 @@
 /**
- * This process leads: {@link io.ashlar.replication.group.lead.Primary} numbers and commits entries,
- * {@link io.ashlar.replication.group.lead.Requests} takes what owners ask.
+ * The primary role: {@link io.ashlar.replication.group.lead.Primary} numbers and commits entries,
+ * and {@link io.ashlar.replication.group.lead.Requests} executes owners' requests.
  */
 @NullMarked
 package io.ashlar.replication.group.lead;

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What all that works for a group knows of it: where it stands by this node's view, and what this
- * process has proposed for it. Owned by the group's shard.
+ * State shared by all components of a group: this node's view of the control state, and this
+ * process's open proposals. Owned by the group's shard.
  */
 public final class GroupContext {
     private static final Logger LOG = LoggerFactory.getLogger(GroupContext.class);
@@ -70,22 +70,25 @@ public final class GroupContext {
         return shard;
     }
 
-    /** Takes a newer state of the replicated view. */
+    /** Installs a newer view. */
     public void onView(ControlState newer) {
         view = newer;
     }
 
-    /** This process can keep nothing more of the group. */
+    /** Leaves the group because the local replica can no longer be maintained. */
     public void leave(String reason) {
         onLeave.accept(reason);
     }
 
-    /** Something has happened: the next tick is due. */
+    /** Marks the group as active, so that its next tick is not skipped. */
     public void stir() {
         onStir.run();
     }
 
-    /** Tells that a pass that a job wants has ended well; again, until that is known. */
+    /**
+     * Reports that this group has completed its part of a job. Retries while the outcome is
+     * unknown.
+     */
     public void finishJob(long job) {
         environment
                 .metadata()
@@ -101,7 +104,7 @@ public final class GroupContext {
                         });
     }
 
-    /** This group has all of a layer that a job brings here. */
+    /** Reports that this group has copied all of one layer for a pool move. */
     public void finishLayer(long job, long layer) {
         environment
                 .metadata()
@@ -139,7 +142,7 @@ public final class GroupContext {
         return view;
     }
 
-    /** The log index that this group's view stands at. */
+    /** Returns the Raft log index of this group's view. */
     public long viewIndex() {
         return view.index();
     }
@@ -153,12 +156,15 @@ public final class GroupContext {
         return ++learnIds;
     }
 
-    /** Whether a chunk of the volume lies in this group. */
+    /** Whether a chunk of the volume is placed in this group. */
     public boolean holds(VolumeRecord volume, long chunk) {
         return chunk < volume.chunkCount() && isPlaceOf(volume, chunk);
     }
 
-    /** The same for one that perhaps only snapshots have: the volume may have been larger. */
+    /**
+     * Like {@link #holds}, but includes chunks beyond the volume's end, which older snapshots may
+     * have.
+     */
     public boolean isPlaceOf(VolumeRecord volume, long chunk) {
         Pool pool = view.pools().get(volume.pool());
         return pool != null
@@ -170,13 +176,13 @@ public final class GroupContext {
         return volume.value() < view.nextVolumeId() && !view.volumes().containsKey(volume);
     }
 
-    /** Whether nothing of a volume is to be here: it is gone, or in another pool. */
+    /** Whether the volume's data does not belong here: it is deleted, or in another pool. */
     public boolean isForeign(VolumeId volume) {
         VolumeRecord record = view.volumes().get(volume);
         return record == null ? isDeleted(volume) : !PoolMoves.mayLieIn(view, record, id.pool());
     }
 
-    /** Whether another process of its node has registered since. */
+    /** Whether a newer process has registered for the node. */
     public boolean isGone(ProcessId process) {
         NodeRecord node = view.nodes().get(process.node());
         return node == null || node.incarnation() != process.incarnation();
@@ -187,46 +193,46 @@ public final class GroupContext {
     }
 
     /**
-     * Learners whose promotion is proposed: their answers and leases are needed from the proposal
-     * on.
+     * Returns the learners whose promotion is proposed. Their acknowledgements and leases are
+     * required from the proposal on.
      */
     public List<ProcessId> boundLearners() {
         return environment.rules().has(Rule.BIND_PROPOSAL) ? proposals.added() : List.of();
     }
 
     /**
-     * Whether the lead may be another's already: its holder has given up its lease and admits
-     * nothing until its view shows the outcome.
+     * Whether a hand-over may already have taken effect. The primary has then given up its lease,
+     * and admits nothing until its view includes the outcome.
      */
     public boolean handsOver() {
         return environment.rules().has(Rule.YIELD_LEASE) && proposals.handsOver();
     }
 
-    /** Whether the outcome of something that this process proposed is open. */
+    /** Whether this process has a proposal with an unknown outcome. */
     public boolean isChanging() {
         return !proposals.isEmpty();
     }
 
     /**
-     * Whether this process may be the only member, before its view shows it: then it confirms only
-     * what is on stable storage.
+     * Whether an open proposal may already have left this process as the only member. It then
+     * acknowledges only fsynced writes.
      */
     public boolean mayBeAlone() {
         return environment.rules().has(Rule.SHRINK_FORCES) && proposals.mayBeAlone();
     }
 
-    /** Whether members may have in their caches only what was acknowledged. */
+    /** Whether members may have acknowledged writes that they have not fsynced. */
     public boolean mayCache() {
         return CachedWrites.mayBeIn(view, id.pool());
     }
 
-    /** The same of one volume. */
+    /** Whether a volume's writes may be acknowledged without fsync. */
     public boolean mayCache(VolumeId volume) {
         VolumeRecord record = view.volumes().get(volume);
         return record != null && record.traits().durability() == Durability.REPLICATED;
     }
 
-    /** Counts and logs a damaged block that a read has found on this node. */
+    /** Counts and logs a corrupt block found by a local read. */
     public void noteDamage(DeviceId device, ReadResult.Corrupt damage) {
         environment.counters().corrupt.increment();
         LOG.warn("{}: damaged block on device {}: {}", id, device, damage);

@@ -10,17 +10,17 @@ import io.netty.buffer.Unpooled;
 import java.util.List;
 
 /**
- * What a learner that is not level yet has noted on its device: everything it is to be sent stays
- * here until it is level (docs/protocol.md, "Learners").
+ * The persistent record of what a learner may be missing. It stays on the device until the learner
+ * has caught up (docs/protocol.md, "Learners").
  *
- * @param trusted its log is one with the group's only up to this sequence
- * @param allDirty it may lack anything
- * @param dirty what it may lack otherwise
+ * @param trusted the learner's log matches the group's only up to this sequence number
+ * @param allDirty whether any block may be out of date
+ * @param dirty otherwise, the ranges that may be out of date
  */
 public record LearnState(long trusted, boolean allDirty, List<BlockRange> dirty) {
     private static final int VERSION = 1;
 
-    /** On the device: version, whether there is a learn state, the state. */
+    /** Stored format: version, presence flag, state. */
     public static Payload encode(@org.jspecify.annotations.Nullable LearnState state) {
         ByteBuf out = Unpooled.buffer();
         out.writeByte(VERSION).writeBoolean(state != null);
@@ -43,7 +43,7 @@ public record LearnState(long trusted, boolean allDirty, List<BlockRange> dirty)
             throw new WireFormatException(
                     "placement group state of version "
                             + version
-                            + ", this node knows "
+                            + ", this node supports "
                             + VERSION
                             + ": it was written by a newer Ashlar, upgrade this node");
         }

@@ -8,19 +8,18 @@ import io.ashlar.common.Sizes;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.wire.RequestMessage;
 
-/** Owners ask for bytes, devices have blocks. */
+/** Converts between the byte ranges of owners' requests and device blocks. */
 public final class PartBlocks {
     private PartBlocks() {}
 
-    /** The blocks that some bytes of a chunk lie in. */
+    /** Returns the blocks that contain a byte range of a chunk. */
     public static BlockRange of(ChunkId chunk, int offset, int length) {
         int first = offset / Sizes.BLOCK_BYTES;
         return new BlockRange(chunk, first, RequestMessage.pieces(offset, length));
     }
 
     /**
-     * Cuts the bytes out of their blocks. Whole blocks keep their checksums, which were verified by
-     * the read.
+     * Extracts the requested bytes. Whole blocks keep their checksums, which the read has verified.
      */
     public static PgReply reply(int offset, int length, BlockRange range, Blocks blocks) {
         int at = offset - range.first() * Sizes.BLOCK_BYTES;

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of a group's configuration that this process asked for, until its view shows the outcome
- * (docs/protocol.md, "Configurations"). Owned by the group's shard.
+ * The configuration changes that this process has proposed for a group, tracked until its view
+ * includes the outcome (docs/protocol.md, "Configurations"). Owned by the group's shard.
  */
 public final class Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
@@ -27,12 +27,12 @@ public final class Proposals {
         final long expectedEpoch;
 
         /**
-         * The primary against which it is, if it is a petition; no beacon of it is answered
+         * For a takeover request, the primary to be replaced. Its heartbeats are not answered
          * meanwhile.
          */
         final @Nullable ProcessId against;
 
-        /** Set once it was rejected: the index at which that is certain. */
+        /** The log index of the rejection, once rejected. */
         long rejectedAt = Long.MAX_VALUE;
 
         long submittedNanos;
@@ -53,7 +53,7 @@ public final class Proposals {
     private final List<Proposal> open = new ArrayList<>();
 
     /**
-     * @param onOutcome called when an outcome has arrived, so that {@link #settle} is
+     * @param onOutcome called when an outcome arrives; must call {@link #settle}
      */
     public Proposals(
             PgId pg,
@@ -72,7 +72,7 @@ public final class Proposals {
         return open.isEmpty();
     }
 
-    /** Whether the lead may have been given away already. */
+    /** Whether a hand-over may already have taken effect. */
     boolean handsOver() {
         for (Proposal proposal : open) {
             if (proposal.change instanceof Change.HandOver) {
@@ -82,7 +82,7 @@ public final class Proposals {
         return false;
     }
 
-    /** Learners that may be members already. */
+    /** Returns the learners that may already be members. */
     List<ProcessId> added() {
         if (open.isEmpty()) {
             return List.of();
@@ -96,7 +96,7 @@ public final class Proposals {
         return added;
     }
 
-    /** Whether this process may be the only member already. */
+    /** Whether this process may already be the only member. */
     boolean mayBeAlone() {
         for (Proposal proposal : open) {
             if (mayLeaveAlone(proposal.change)) {
@@ -114,21 +114,22 @@ public final class Proposals {
     }
 
     /**
-     * Asks for a change.
+     * Proposes a change.
      *
-     * @param force whether the log may hold what is not on stable storage; if this process may be
-     *     alone after the change, all of it is first. From here on everything else is at once
+     * @param force whether the log may contain entries that are not fsynced. If the change may
+     *     leave this process as the only member, they are fsynced first, and later writes are
+     *     fsynced individually
      */
     public void propose(Change change, long epoch, @Nullable ProcessId against, boolean force) {
         Proposal proposal = new Proposal(change, epoch, against);
         open.add(proposal);
-        LOG.debug("{}: at epoch {} asks to {}", pg, epoch, describe(change));
+        LOG.debug("{}: at epoch {} proposes to {}", pg, epoch, describe(change));
         if (force && mayLeaveAlone(change)) {
             proposal.inFlight = true;
             replica.force(stored -> {
                 proposal.inFlight = false;
                 if (!stored) {
-                    proposal.rejectedAt = 0; // it was never asked for
+                    proposal.rejectedAt = 0; // never submitted
                     onOutcome.run();
                 } else if (open.contains(proposal)) {
                     submit(proposal);
@@ -141,12 +142,13 @@ public final class Proposals {
 
     private static String describe(Change change) {
         return switch (change) {
-            case Change.Remove(var nodes) -> "take out " + nodes;
-            case Change.Add(Member member, _) -> "take in " + member.process();
+            case Change.Remove(var nodes) -> "remove " + nodes;
+            case Change.Add(Member member, _) -> "add " + member.process();
             case Change.HandOver(var to) -> "hand over to " + to;
-            case Change.Petition() -> "lead, since the primary is silent";
-            case Change.Lead() -> "lead again, after a restart";
-            case Change.LeadAlone() -> "lead again with what it has, since the others stay away";
+            case Change.Petition() -> "take over from an unresponsive primary";
+            case Change.Lead() -> "become primary again after a restart";
+            case Change.LeadAlone() ->
+                    "become primary alone, since the other members have not returned";
         };
     }
 
@@ -179,10 +181,10 @@ public final class Proposals {
     }
 
     /**
-     * Forgets proposals whose outcome the group's view shows: the epoch has moved on, or the view
-     * has reached the index of the rejection. One of unknown outcome stays, and is asked again; it
-     * may still be applied. The engine applies each command at most once, so a rejection is final
-     * for it.
+     * Drops proposals whose outcome is in the group's view: the epoch has advanced, or the view has
+     * reached the index of the rejection. A proposal with an unknown outcome may still be applied,
+     * so it is kept and resubmitted. The engine applies each command at most once, so a rejection
+     * is final.
      */
     public void settle(PgConfig current, long viewIndex) {
         for (Proposal proposal : List.copyOf(open)) {
@@ -192,12 +194,15 @@ public final class Proposals {
         }
     }
 
-    /** The group is no more: whatever was asked for it has no effect any more. */
+    /** Drops all proposals, since the group has been deleted. */
     public void endAll() {
         List.copyOf(open).forEach(this::end);
     }
 
-    /** Other groups are held up no longer: by a lease that is withheld, or a turn that is taken. */
+    /**
+     * Releases what the proposal blocked for other groups: withheld heartbeat replies, or a
+     * hand-over slot.
+     */
     private void end(Proposal proposal) {
         open.remove(proposal);
         if (proposal.against != null) {

@@ -21,9 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node's device holds of a group, with its log in memory. Changes are in the log at once
- * and on stable storage, or cached if they may be, when their callback says so; callbacks come in
- * the order of the calls. Owned by the group's shard.
+ * A group's replica on a local device, with its log in memory. A change is visible in the log
+ * immediately. Its callback runs once it is durable, or cached if that is allowed. Callbacks run in
+ * call order. Owned by the group's shard.
  */
 public final class Replica {
     private static final int LOG_ENTRIES_HARD_MAX = Codec.ENTRIES_MAX / 2;
@@ -45,10 +45,10 @@ public final class Replica {
     private @Nullable String failure;
     private int writesOutstanding;
 
-    /** Counts changes that may be cached. */
+    /** The number of writes issued without fsync. */
     private long cachedWrites;
 
-    /** How many of them are on stable storage, at least. */
+    /** How many of those are known to be durable. */
     private long forcedWrites;
 
     public Replica(PgId pg, ChunkDevice device, Shard shard, int logEntriesMax) {
@@ -73,15 +73,15 @@ public final class Replica {
         return device;
     }
 
-    /** Why it can hold no more, or null. */
+    /** Returns why the replica cannot store any more, or null. */
     public @Nullable String failure() {
         return failure;
     }
 
     /**
-     * After a change was refused for want of space, which the device itself survives: begins again
-     * with what is stored, once there is room and nothing is on its way. Blocks for the time that
-     * loading a log takes. Tells whether it can take changes.
+     * Recovers from a write that was rejected for lack of space, by reloading the stored state once
+     * there is free space and no write is in flight. Blocks while the log loads. Returns whether
+     * writes are possible again.
      */
     public boolean recover() {
         if (writesOutstanding > 0 || device.failure().isPresent() || !device.space().writable()) {
@@ -90,7 +90,7 @@ public final class Replica {
         try {
             load();
         } catch (DeviceException e) {
-            return false; // the device says so itself
+            return false; // the device reports its own failure
         }
         failure = null;
         return true;
@@ -108,22 +108,21 @@ public final class Replica {
         return log.isEmpty() ? 0 : log.getLast().sequence();
     }
 
-    /** The newest entry, if the log has any. */
+    /** Returns the newest entry, or null if the log is empty. */
     public @Nullable LogEntry newest() {
         return log.isEmpty() ? null : log.getLast();
     }
 
-    /** A copy of the log. */
     public List<LogEntry> log() {
         return List.copyOf(log);
     }
 
-    /** The entries above a sequence. */
+    /** Returns the entries after a sequence number. */
     public List<LogEntry> above(long sequence) {
         return List.copyOf(log.subList(firstAbove(sequence), log.size()));
     }
 
-    /** Whether the log has an entry of these blocks that is not known to be committed. */
+    /** Whether the log has an entry for these blocks that is not known to be committed. */
     public boolean isUndecided(BlockRange range) {
         for (int i = log.size() - 1; i >= 0 && log.get(i).sequence() > committed; i--) {
             if (log.get(i).range().overlaps(range)) {
@@ -133,7 +132,7 @@ public final class Replica {
         return false;
     }
 
-    /** Whether the log has every entry since the group was made. */
+    /** Whether the log has every entry since the group was created. */
     public boolean reachesOrigin() {
         return log.isEmpty() ? committed == 0 : log.getFirst().sequence() == 1;
     }
@@ -152,17 +151,17 @@ public final class Replica {
         return low;
     }
 
-    /** Everything of the log up to the sequence is committed; stored with the next change. */
+    /** Advances the commit point. It is persisted with the next write. */
     public void commitTo(long sequence) {
         committed = Math.max(committed, Math.min(sequence, lastSequence()));
         trimLog();
     }
 
     /**
-     * Appends an entry and applies it. {@code done} gets whether it is on stable storage, or
-     * cached; if not, see {@link #failure}.
+     * Appends and applies an entry. {@code done} receives whether it was stored; if not, see {@link
+     * #failure}.
      *
-     * @param cached whether that is enough
+     * @param cached whether the write may complete without fsync
      */
     public void append(LogEntry entry, Blocks blocks, boolean cached, Consumer<Boolean> done) {
         Check.invariant(
@@ -171,35 +170,36 @@ public final class Replica {
         write(entry.range(), ops(new StoreOp.Append(pg, entry, blocks)), cached, done);
     }
 
-    /** Whether everything that it confirmed since it was loaded is on stable storage. */
+    /** Whether all writes acknowledged since loading are durable. */
     public boolean isForced() {
         return forcedWrites == cachedWrites;
     }
 
-    /** Tells when everything is on stable storage that was changed before. */
+    /** Fsyncs all earlier changes. */
     void force(Consumer<Boolean> done) {
         committedStored = committed;
         write(null, List.of(new StoreOp.Committed(pg, committed)), done);
     }
 
-    /** Sets contents outside the log. */
+    /** Writes blocks without a log entry. */
     public void copy(BlockRange range, Blocks blocks, Consumer<Boolean> done) {
         write(range, ops(new StoreOp.Copy(pg, range, blocks)), done);
     }
 
-    /** Marks blocks as lost: no member has them. */
+    /** Marks blocks as lost, because no member has them. */
     public void lose(BlockRange range, Consumer<Boolean> done) {
         write(range, ops(new StoreOp.Lose(pg, range)), done);
     }
 
-    /** Keeps the log up to {@code match} and notes what is lacking. */
+    /** Truncates the log after {@code match}, and records what is missing. */
     public void beginLearning(long match, LearnState state) {
         log.subList(firstAbove(match), log.size()).clear();
         learnState = state;
         List<StoreOp> ops = ops(new StoreOp.ReplaceLog(pg, List.copyOf(log)));
         ops.add(new StoreOp.PutState(pg, LearnState.encode(state)));
         if (committed > match) {
-            // Whoever leads since has lost what was committed here: it is committed no more.
+            // The current primary has lost entries that were committed here, so the commit point
+            // moves back.
             committed = match;
             committedStored = match;
             ops.add(new StoreOp.Committed(pg, match));
@@ -208,9 +208,9 @@ public final class Replica {
     }
 
     /**
-     * Takes a log over; nothing is lacking any more. What it has appended itself, from {@code own}
-     * on, is not taken over: if the device still refuses an entry that is on its way, the log must
-     * not say that it is there.
+     * Completes a catch-up by adopting the primary's log. Entries from {@code own} on were appended
+     * locally and are not adopted: if the device rejects one that is still in flight, the log must
+     * not list it.
      */
     public void endLearning(
             List<LogEntry> entries, long own, long committedSequence, Consumer<Boolean> done) {
@@ -225,16 +225,16 @@ public final class Replica {
     }
 
     /**
-     * Whether everything may be removed now. A device without room takes that, as it makes some, so
-     * it need not be waited for.
+     * Whether the replica can be deleted now. A full device accepts the deletion, since it frees
+     * space.
      */
     public boolean mayDrop() {
         return failure == null || (writesOutstanding == 0 && device.failure().isEmpty());
     }
 
-    /** Removes everything of the group, at once for what follows. */
+    /** Deletes the replica. Later calls see it as empty immediately. */
     public void drop(Consumer<Boolean> done) {
-        failure = null; // what was refused before lacks no more
+        failure = null; // writes rejected earlier no longer matter
         log.clear();
         committed = 0;
         committedStored = 0;
@@ -242,12 +242,12 @@ public final class Replica {
         write(null, List.of(new StoreOp.DropGroup(pg)), done);
     }
 
-    /** Reads blocks. What was appended before is in it once {@link #whenQuiet} has said so. */
+    /** Reads blocks. The result includes earlier appends only after {@link #whenQuiet}. */
     public void read(BlockRange range, Consumer<ReadResult> done) {
         device.read(pg, range, shard, done);
     }
 
-    /** Runs the task when no change of the range is on its way to the device. */
+    /** Runs the task once no write to the range is in flight. */
     public void whenQuiet(BlockRange range, Runnable task) {
         if (isQuiet(range)) {
             task.run();
@@ -332,8 +332,8 @@ public final class Replica {
     }
 
     /**
-     * Forgets old committed entries. While a learner is not level, its entries since the match name
-     * what it may lack; if they become too many, it may lack anything instead.
+     * Truncates old committed entries. During catch-up, a learner's entries after the match point
+     * record what it may be missing; if there are too many, everything is marked dirty instead.
      */
     private void trimLog() {
         if (log.size() <= logEntriesMax) {

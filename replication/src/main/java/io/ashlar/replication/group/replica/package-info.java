@@ -1,7 +1,7 @@
 /**
- * What this process has and knows of a group: {@link io.ashlar.replication.group.replica.Replica}
- * (log and device), {@link io.ashlar.replication.group.replica.GroupContext} (its view), and {@link
- * io.ashlar.replication.group.replica.Proposals} (what it has asked of Raft).
+ * A group's local state: {@link io.ashlar.replication.group.replica.Replica} (log and device),
+ * {@link io.ashlar.replication.group.replica.GroupContext} (view), and {@link
+ * io.ashlar.replication.group.replica.Proposals} (changes submitted to Raft).
  */
 @NullMarked
 package io.ashlar.replication.group.replica;

@@ -8,49 +8,53 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How much a process copies to learners, over all groups that it leads. Two limits: bytes that a
- * learner has not confirmed, of which each learner allows so many ({@link LearnShare}), since it
- * learns many groups of many teachers at once; and bytes per second, which give way to hosts.
+ * Throttles a process's catch-up copies across all groups of which it is primary. There are two
+ * limits: unacknowledged bytes per learner, set by the learner ({@link LearnShare}) since it
+ * catches up from many primaries at once; and bytes per second, which yields to host I/O.
  *
- * <p>The rate falls to a floor, by halves, while many requests of hosts wait here or take clearly
- * longer than they did at best lately; it rises again in small steps. It is never zero, so that
- * every rebuild ends; while hosts ask for nothing it is as high as is set. Copies of what a learner
- * missed while it was away for a moment, and those without which a group takes no writes, are
- * {@code urgent}: they count, but do not wait for the rate.
+ * <p>The rate halves, down to a floor, while many host requests are queued or their latency is well
+ * above its recent minimum. It then rises in small steps. It is never zero, so every rebuild
+ * finishes, and it is at its maximum while hosts are idle. Copies are {@code urgent} after a brief
+ * absence, or when the group cannot accept writes without them. Urgent copies count as in flight
+ * but are not rate-limited.
  *
- * <p>Used by all shards; every method is one short critical section, and those about requests are
- * not even that. No clock: time comes in.
+ * <p>Thread-safe. Each method is one short critical section, and the request counters are
+ * lock-free. The caller supplies the time.
  */
 public final class CopyBudget {
-    /** How often the rate is looked at. */
+    /** Interval between rate adjustments. */
     static final long STEP_NANOS = 100_000_000L;
 
-    /** Requests of hosts in this process, from which on they count as queued. */
+    /** The number of outstanding host requests from which the node counts as busy. */
     static final int QUEUED_MIN = 64;
 
     /**
-     * A latency so many times the best of late has risen, if it is a matter of this time at all.
+     * Latency counts as elevated above this multiple of its recent minimum, and above the absolute
+     * minimum below.
      */
     private static final double RISEN_TIMES = 1.5;
 
     private static final long RISEN_NANOS_MIN = 1_000_000L;
 
-    /** After so long without a request hosts are idle. */
+    /** Hosts count as idle after this long without a request. */
     private static final long IDLE_NANOS = 500_000_000L;
 
-    /** The best latency is that of one to two of these. */
+    /** The recent minimum covers between one and two of these windows. */
     private static final long BEST_NANOS = 15_000_000_000L;
 
-    /** Weight of a step in the latency that is compared: one in so many. */
+    /** Each step's mean latency enters the moving average with weight {@code 1 / SMOOTHING}. */
     private static final int SMOOTHING = 4;
 
-    /** Steps from the floor to twice the floor. */
+    /** The number of increases from the floor to twice the floor. */
     private static final int STEPS_UP = 8;
 
-    /** Unused rate is kept for so long. */
+    /** How long unused rate accumulates. */
     private static final long BURST_NANOS = STEP_NANOS;
 
-    /** So long a group that teaches keeps others of this process from it, while hosts wait. */
+    /**
+     * While host I/O is waiting, how long one group's catch-up excludes this process's other
+     * groups.
+     */
     static final long ALONE_NANOS = 60_000_000_000L;
 
     private static final long SECOND = 1_000_000_000L;
@@ -59,7 +63,9 @@ public final class CopyBudget {
         long bytes;
     }
 
-    /** How long hosts wait for one kind of request. Added to by all; judged in the steps. */
+    /**
+     * The latency of one kind of host request. Updated by any thread, and evaluated at each step.
+     */
     private static final class Latency {
         private final LongAdder ended = new LongAdder();
         private final LongAdder endedNanos = new LongAdder();
@@ -70,7 +76,7 @@ public final class CopyBudget {
         private double bestBefore = Double.MAX_VALUE;
         private long bestNanos;
 
-        /** Whether it has risen clearly above the best of late; false if there were no requests. */
+        /** Whether latency is well above its recent minimum. False if there were no requests. */
         boolean hasRisen(long nowNanos) {
             long endedNow = ended.sum();
             long nanosNow = endedNanos.sum();
@@ -111,7 +117,7 @@ public final class CopyBudget {
 
     /**
      * @param floor bytes per second that are always allowed
-     * @param most bytes per second that are allowed while hosts are idle
+     * @param most bytes per second while hosts are idle
      */
     public CopyBudget(long floor, long most) {
         this.floor = floor;
@@ -125,33 +131,36 @@ public final class CopyBudget {
         return byNode != 0 ? byNode : Long.compare(one.incarnation(), other.incarnation());
     }
 
-    /** Other limits hold from now on. */
+    /** Changes the limits. */
     public synchronized void limit(long newFloor, long newMost) {
         floor = newFloor;
         most = newMost;
         rate = Math.clamp(rate, floor, most);
     }
 
-    // ---- hosts
+    // ---- host requests
 
-    /** A request of a host has come; one of the other two must follow. */
+    /**
+     * Records the arrival of a host request. {@link #requestEnded} or {@link #requestDropped} must
+     * follow.
+     */
     public void requestBegan() {
         begun.increment();
     }
 
-    /** It has been served. */
+    /** Records a served request and its latency. */
     public void requestEnded(boolean isRead, long tookNanos) {
         Latency latency = isRead ? reads : writes;
         latency.endedNanos.add(tookNanos);
         latency.ended.increment();
     }
 
-    /** It was not served here, or was refused: that says nothing about how long hosts wait. */
+    /** Records a redirected or rejected request, whose latency is not counted. */
     public void requestDropped() {
         dropped.increment();
     }
 
-    /** Looks at what hosts had to wait; to be called often, by any shard. */
+    /** Adjusts the rate to host latency. Must be called frequently, from any shard. */
     public synchronized void onTick(long nowNanos) {
         if (!seen) {
             seen = true;
@@ -198,10 +207,10 @@ public final class CopyBudget {
     // ---- copies
 
     /**
-     * Whether a copy may be made now; it must {@link #end} then. One is always let through to a
-     * learner that has none in flight, however small its share.
+     * Tries to start a copy; on success, {@link #end} must follow. A learner with nothing in flight
+     * is never limited by its share.
      *
-     * @param share bytes that the learner allows this process to have in flight
+     * @param share the bytes that the learner allows this process to have in flight
      */
     public synchronized boolean begin(
             ProcessId learner, long share, int bytes, boolean urgent, long nowNanos) {
@@ -225,12 +234,12 @@ public final class CopyBudget {
         return true;
     }
 
-    /** So many bytes that were not urgent need not be copied after all: others may be. */
+    /** Refunds rate for non-urgent bytes that did not have to be copied. */
     public synchronized void spare(long bytes) {
         credit = Math.min(burst(), credit + bytes);
     }
 
-    /** So many bytes are confirmed, or will never be. */
+    /** Releases in-flight bytes that were acknowledged or abandoned. */
     public synchronized void end(ProcessId learner, long bytes) {
         InFlight its = inFlight.get(learner);
         if (its != null) {
@@ -244,10 +253,10 @@ public final class CopyBudget {
     // ---- learners
 
     /**
-     * Whether a group may take on a learner. While hosts wait, one group after the other does: a
-     * learner costs hosts a further copy of each write, whatever is copied to it, so many at a time
-     * cost more than as many in turn. One that takes long keeps others from it for a minute only:
-     * its disk may be slow, and the others' not.
+     * Whether a group may start a catch-up. While host I/O is waiting, groups catch up one at a
+     * time: each learner adds a replica to every write, so concurrent catch-ups cost more than
+     * sequential ones. A group excludes others for at most a minute, since only its own disk may be
+     * slow.
      */
     public synchronized boolean mayTeach(PgId pg, long nowNanos) {
         if (!yields()) {
@@ -261,7 +270,7 @@ public final class CopyBudget {
         return true;
     }
 
-    /** Whether a group has learners; to be told whenever that may have changed. */
+    /** Records whether a group has learners. Must be called whenever that may have changed. */
     public synchronized void teaches(PgId pg, boolean hasLearners, long nowNanos) {
         if (hasLearners) {
             teachSince.putIfAbsent(pg, nowNanos);
@@ -270,17 +279,17 @@ public final class CopyBudget {
         }
     }
 
-    /** Whether copies should leave hosts time for others: the rate is held down. */
+    /** Whether background work should yield to host I/O, because the rate is near its floor. */
     public synchronized boolean yields() {
         return rate < most && rate <= 2.0 * floor;
     }
 
-    /** Bytes per second that are allowed now. */
+    /** Returns the current rate limit. */
     public synchronized long bytesPerSecond() {
         return (long) rate;
     }
 
-    /** Bytes that learners have not confirmed. */
+    /** Returns the bytes that learners have not acknowledged. */
     public synchronized long bytesInFlight() {
         return inFlight.values().stream().mapToLong(its -> its.bytes).sum();
     }

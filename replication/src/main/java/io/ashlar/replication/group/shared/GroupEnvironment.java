@@ -16,17 +16,16 @@ import io.ashlar.replication.lease.Leases;
 import java.util.function.Consumer;
 
 /**
- * What all groups of a process share.
+ * The services that all groups of a process share.
  *
- * @param groups those of the whole cluster
- * @param ciphers of encrypted volumes
- * @param handOvers bounds how many leads are given away at a time
- * @param copies bounds what is copied to learners
- * @param learnShare what this process lets each of its teachers have in flight
- * @param reconciles bounds what new primaries hold in memory while they reconcile
+ * @param groups access to the groups of the whole cluster
+ * @param ciphers the ciphers of encrypted volumes
+ * @param handOvers limits concurrent hand-overs
+ * @param copies throttles catch-up copies
+ * @param learnShare the in-flight bytes that this process allows each catch-up source
+ * @param reconciles limits the memory that new primaries use for reconcile
  * @param startedNanos when the process started
- * @param fatal called when this process can no longer keep its promises, with the reason; it does
- *     not go on
+ * @param fatal halts the process, with a reason, when it can no longer keep its promises
  */
 public record GroupEnvironment(
         ProcessId self,
@@ -47,8 +46,8 @@ public record GroupEnvironment(
         long startedNanos,
         Consumer<String> fatal) {
     /**
-     * Whether this process hears too few to judge others (see {@link Hearing}): fewer than a
-     * majority of the voters have answered a beacon that was sent within the time of a lease.
+     * Whether this process is isolated (see {@link Hearing}): fewer than a majority of the voters
+     * have answered a heartbeat sent within the lease time.
      */
     public boolean isDeaf() {
         return isDeaf(settings.leaseNanos());
@@ -60,8 +59,9 @@ public record GroupEnvironment(
     }
 
     /**
-     * Whether it must not call anybody silent. Two beacons earlier than it counts as deaf: the
-     * answers of some may have come through that of others just missed, who would be silent first.
+     * Whether failure detection is suspended. This starts two heartbeats before the process counts
+     * as isolated: otherwise a peer whose last reply was lost just before the others' would be
+     * declared unresponsive.
      */
     public boolean judgesNobody() {
         return rules.has(Rule.DEAF_JUDGES_NOBODY)
@@ -69,8 +69,8 @@ public record GroupEnvironment(
     }
 
     /**
-     * Goes on with work that nobody waits for: at once, or, where copies are to leave hosts time,
-     * after a rest as long as its last step took.
+     * Continues background work: immediately, or, if it should yield to host I/O, after a delay as
+     * long as its last step took.
      */
     public void rest(Shard shard, long stepBeganNanos, Runnable next) {
         if (copies.yields()) {

@@ -3,23 +3,22 @@ package io.ashlar.replication.group.shared;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How many leads this process gives away at a time: each stops its group for some milliseconds, so
- * that a volume that is striped over all groups would feel many at once. Safe for use by any
- * thread.
+ * Limits this process's concurrent hand-overs. Each pauses its group for a few milliseconds, so
+ * many at once would stall a volume that is striped over all groups. Thread-safe.
  */
 public final class HandOvers {
     private final int most;
     private final AtomicInteger open = new AtomicInteger();
 
-    /** How far this process is with its farewell. */
+    /** The stage of a graceful shutdown. */
     public enum Leave {
-        /** It stays. */
+        /** Not shutting down. */
         NOT,
-        /** It has said that it will stop, and takes no leads. */
+        /** The shutdown is announced, and the process accepts no new primary roles. */
         ANNOUNCED,
-        /** It gives its leads to whoever can take them. */
+        /** The process hands its primary roles over to any eligible member. */
         GIVES_LEADS,
-        /** It wants to be taken out of its groups, too. */
+        /** The process also requests removal from its groups. */
         WANTS_OUT
     }
 
@@ -29,17 +28,17 @@ public final class HandOvers {
         this.most = most;
     }
 
-    /** This process will stop. */
+    /** Advances the shutdown stage. */
     public void leave(Leave next) {
         leave = next;
     }
 
-    /** Whether it is as far, or further. */
+    /** Whether the shutdown has reached this stage. */
     public boolean isAt(Leave step) {
         return leave.compareTo(step) >= 0;
     }
 
-    /** Takes a place, if there is one; whoever got it gives it back by {@link #end}. */
+    /** Tries to acquire a slot, which must be released with {@link #end}. */
     public boolean begin() {
         if (open.incrementAndGet() <= most) {
             return true;

@@ -7,29 +7,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of copies a process that learns lets each of its teachers have in flight: a node
- * that returns learns all its groups at once, and must not run out of memory. What it allows over
- * all is divided by the number of primaries that have something to teach it. Safe for use by any
- * thread.
+ * Limits the copy bytes that each primary may have in flight to this process. A returning node
+ * catches up on all its groups at once, and must not run out of memory. The total is divided among
+ * the primaries that it has to catch up from. Thread-safe.
  */
 public final class LearnShare {
     private final NodeId self;
     private final long bytesMax;
 
-    /** The state that was counted last: groups ask one after the other about the same. */
+    /** The state for which the primaries were last counted. Many groups query the same one. */
     private @Nullable ControlState counted;
 
     private int teachers;
 
     /**
-     * @param bytesMax over all teachers
+     * @param bytesMax the total for all primaries
      */
     public LearnShare(NodeId self, long bytesMax) {
         this.self = self;
         this.bytesMax = bytesMax;
     }
 
-    /** Bytes for one teacher. */
+    /** Returns the share of one primary. */
     public synchronized long of(ControlState state) {
         if (counted != state) {
             counted = state;

@@ -32,9 +32,9 @@ public final class ReconcileBudget {
         }
 
         /**
-         * Asks for the bytes; to be called once.
+         * Requests the bytes. Must be called once.
          *
-         * @return whether they are granted at once; if not, the callback tells when they are
+         * @return whether they are granted immediately; otherwise the callback runs when they are
          */
         public boolean acquire() {
             synchronized (ReconcileBudget.this) {

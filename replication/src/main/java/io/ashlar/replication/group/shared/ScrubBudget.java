@@ -3,14 +3,14 @@ package io.ashlar.replication.group.shared;
 import io.ashlar.replication.ScrubSettings;
 
 /**
- * What all scrubs of a process share: how many run, and at which rate. Used by all shards; every
- * method is one short critical section.
+ * Limits the number and rate of a process's scrubs. Thread-safe; each method is one short critical
+ * section.
  *
- * <p>It yields to hosts by looking at how long its own steps take: after each it rests for a
- * multiple of that time, so the busier the disks are, the less of their time it takes.
+ * <p>To yield to host I/O, a scrub pauses after each step for a multiple of the step's duration, so
+ * the busier the disks are, the less it reads.
  */
 public final class ScrubBudget {
-    /** Rests for so many times what a step took, when nobody asked for the scrub. */
+    /** A scheduled scrub pauses for this multiple of each step's duration. */
     private static final int REST_IN_BACKGROUND = 4;
 
     private static final long SECOND = 1_000_000_000L;
@@ -27,7 +27,7 @@ public final class ScrubBudget {
         return settings;
     }
 
-    /** Whether another pass may begin; it must {@link #end}. */
+    /** Tries to start a pass; on success, {@link #end} must follow. */
     public synchronized boolean begin() {
         if (running >= settings.passesMax()) {
             return false;
@@ -41,10 +41,10 @@ public final class ScrubBudget {
     }
 
     /**
-     * Accounts for a step that has been done.
+     * Accounts for a completed step.
      *
-     * @param tookNanos how long it took
-     * @return how long to wait before the next one
+     * @param tookNanos its duration
+     * @return the delay before the next step
      */
     public synchronized long restNanos(long nowNanos, long bytes, long tookNanos, boolean byHand) {
         long rate = byHand ? settings.bytesPerSecondMax() : settings.bytesPerSecond();

@@ -1,4 +1,4 @@
-/** What all groups of a process share: its surroundings, and budgets that bound them together. */
+/** Services and budgets that all groups of a process share. */
 @NullMarked
 package io.ashlar.replication.group.shared;
 

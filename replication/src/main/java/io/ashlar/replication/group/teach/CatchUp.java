@@ -39,23 +39,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a primary makes members of learners (docs/protocol.md, "Learners"): a learner gets every new
- * entry from its start on, and in the same stream copies of what it lacks, each read while the
- * range stands still; when nothing is left and all is on its stable storage, it is proposed as a
- * member. Owned by the group's shard.
+ * The primary's side of catch-up (docs/protocol.md, "Learners"). A learner receives every new entry
+ * and, on the same stream, copies of the ranges it is missing, each read with the range locked.
+ * Once everything is durable on the learner, it is proposed as a member. Owned by the group's
+ * shard.
  */
 public final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
 
-    /** A learner that has not answered for so many resend times is given up; it will ask again. */
+    /**
+     * A catch-up is aborted after this many resend intervals without a reply. The learner then
+     * rejoins.
+     */
     private static final int SILENT_TIMES = 12;
 
-    /** The same for one that is level, for which commits wait. */
+    /** The shorter limit for a caught-up learner, since commits wait for it. */
     private static final int LEVEL_SILENT_TIMES = 3;
 
     /**
-     * A learner that has so many bytes of entries still to store holds commits back, and gets no
-     * copies: else a slow one, which all groups teach at once, would run out of memory.
+     * A learner with more than this many unacknowledged entry bytes gets no copies, and commits
+     * wait for it. Otherwise a slow node that catches up on all groups at once would run out of
+     * memory.
      */
     private static final long BACKLOG_BYTES_MAX = 1 << 20;
 
@@ -105,8 +109,8 @@ public final class CatchUp {
     }
 
     /**
-     * Up to which sequence a process is known to hold the entries of this lead; 0 if it is no
-     * learner.
+     * Returns the sequence number up to which a learner has this term's entries, or 0 if the
+     * process is not a learner.
      */
     public long durableOf(ProcessId process) {
         Learner learner = learners.get(process.node());
@@ -114,10 +118,10 @@ public final class CatchUp {
     }
 
     /**
-     * How many learners that are level do not hold an entry yet. Commits wait for them as for
-     * members: a learner is promoted when it holds all that is committed, which under a steady load
-     * would else never be. They wait too for one that is far behind, so that hosts write no faster
-     * than it can store.
+     * Counts the learners that block an entry's commit. Commits wait for a caught-up learner as for
+     * a member: promotion requires it to have all committed entries, which would otherwise never
+     * happen under steady load. They also wait for a learner that is far behind, so that hosts
+     * write no faster than it can store.
      */
     public int levelAndMissing(long sequence) {
         if (learners.isEmpty() || !environment.rules().has(Rule.BIND_PROPOSAL)) {
@@ -143,17 +147,17 @@ public final class CatchUp {
     }
 
     /**
-     * Learners that have become members are learners no more; nor are those that are no targets, or
-     * were none for a moment, in which they may have dropped what they had.
+     * Drops learners that have become members. Also drops those whose targets have changed, even
+     * temporarily, since they may have deleted their replica.
      */
     public void forgetStrangers(PgConfig config) {
         learners.keySet().removeAll(config.members().keySet());
         giveUp(
-                "its targets are others by now",
+                "the group's targets have changed",
                 learner -> isStranger(learner) && !group.boundLearners().contains(learner.process));
     }
 
-    /** Whoever is given up asks again, and begins anew. */
+    /** Aborts the matching catch-ups. Each learner rejoins and starts over. */
     private void giveUp(String reason, Predicate<Learner> which) {
         for (Learner learner : List.copyOf(learners.values())) {
             if (which.test(learner)) {
@@ -173,7 +177,7 @@ public final class CatchUp {
                 && learner.targetsIndex != primary.config().targetsIndex();
     }
 
-    // ---- beginning
+    // ---- start
 
     public void onJoin(ProcessId from, Join join) {
         PgConfig config = primary.config();
@@ -230,7 +234,10 @@ public final class CatchUp {
         proceed(learner);
     }
 
-    /** What a comparison does not see: it is not on the disk here yet, where chunks are listed. */
+    /**
+     * Returns the ranges that a chunk comparison would miss, because they are not on the local disk
+     * yet.
+     */
     private List<BlockRange> notYetOnDisk() {
         return environment.rules().has(Rule.COPY_UNCOMMITTED)
                 ? RangeUnion.of(primary.uncommittedRanges())
@@ -249,7 +256,7 @@ public final class CatchUp {
             learner.comparison = comparison;
         }
         if (!comparison.add(inventory)) {
-            giveUp("it tells of its chunks faster than they can be compared", learner::equals);
+            giveUp("its inventory arrives faster than it can be compared", learner::equals);
         }
     }
 
@@ -290,8 +297,8 @@ public final class CatchUp {
     }
 
     /**
-     * In pieces; of a deleted volume in large ones, since nothing is left of it, and its chunks
-     * count as the largest that there may be.
+     * Queues a range in pieces. A deleted volume uses large pieces, since it has no data left and
+     * its chunks are assumed to have the maximum size.
      */
     private void addCopies(Learner learner, BlockRange range) {
         int bytes =
@@ -335,7 +342,7 @@ public final class CatchUp {
         finishIfLevel(learner);
     }
 
-    /** Reads and sends while the range stands still. */
+    /** Reads and sends a copy while the range is locked. */
     private void readCopy(Learner learner, BlockRange range) {
         mending.readOwn(
                 range,
@@ -351,7 +358,7 @@ public final class CatchUp {
             return;
         }
         if (blocks == null && range.count() > 1) {
-            // No member has all of it intact: block by block, to find those that are.
+            // No member has the whole range intact. Retry block by block.
             charges.spare(learner, range.count() * Sizes.BLOCK_BYTES);
             charges.give(learner, range.count() * Sizes.BLOCK_BYTES);
             for (int block = range.first(); block < range.end(); block++) {
@@ -361,8 +368,8 @@ public final class CatchUp {
             return;
         }
         if (blocks == null) {
-            // The learner marks it, so that it is known to be lost there too, and nobody serves
-            // anything for it until it is written.
+            // The learner marks the block as lost, so that reads of it fail there too until it is
+            // overwritten.
             LOG.error(LogMarkers.READ_FAILED, "{}: no member has an intact copy of {}", pg, range);
             blocks =
                     Blocks.checksummed(
@@ -438,7 +445,7 @@ public final class CatchUp {
         }
     }
 
-    /** Takes a learner's confirmation; false if the process is none. */
+    /** Handles an acknowledgement. Returns false if the sender is not a learner. */
     public boolean onPrepareAck(ProcessId from, PrepareAck ack) {
         Learner learner = learners.get(from.node());
         if (learner == null) {
@@ -448,11 +455,11 @@ public final class CatchUp {
             return true;
         }
         if (ack.failed()) {
-            giveUp("it cannot store, or follows no more", learner::equals);
+            giveUp("it failed to store, or stopped following", learner::equals);
             return true;
         }
         if (ack.next() < learner.firstSequence) {
-            return true; // it has not heard of its start yet, or never will: no progress
+            return true; // it has not received LearnStart, and may never: not progress
         }
         learner.progressNanos = environment.clock().nanos();
         learner.onDurable(ack.durable());
@@ -461,8 +468,8 @@ public final class CatchUp {
     }
 
     /**
-     * A learner that is level and holds all that is committed, ready to be proposed as a member; or
-     * null.
+     * Returns a caught-up learner that has all committed entries and can be proposed as a member,
+     * or null.
      */
     public @Nullable Learner readyForPromotion() {
         for (Learner learner : learners.values()) {
@@ -483,7 +490,7 @@ public final class CatchUp {
         charges.settle(this::isCurrent);
     }
 
-    // ---- timers and streams
+    // ---- timers and connections
 
     public void onTick(long nowNanos) {
         for (Learner learner : learners.values()) {
@@ -492,7 +499,7 @@ public final class CatchUp {
             }
         }
         giveUp(
-                "it is gone, or silent",
+                "it restarted or is unresponsive",
                 learner ->
                         !group.boundLearners().contains(learner.process)
                                 && (group.isGone(learner.process)
@@ -516,13 +523,13 @@ public final class CatchUp {
     }
 
     /**
-     * What was sent to a learner by a former stream may be lost: it must begin anew, unless its
-     * promotion is proposed.
+     * Messages on the previous connection may be lost, so the catch-up restarts, unless promotion
+     * is already proposed.
      */
     public void onConnected(ProcessId peer) {
         Learner learner = learners.get(peer.node());
         if (learner != null && !group.boundLearners().contains(learner.process)) {
-            giveUp("its stream is another", learner::equals);
+            giveUp("it reconnected", learner::equals);
         }
     }
 

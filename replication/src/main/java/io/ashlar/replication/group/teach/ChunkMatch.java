@@ -15,25 +15,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the chunks in which a learner differs from its primary. Both list theirs in the same order,
- * so the two lists are walked through together, page by page, and never held as a whole.
+ * Finds the chunks in which a learner differs from its primary. Both list their chunks in the same
+ * order, so the lists are merged page by page and never held in full.
  *
- * <p>Equal digests are enough although writes go on: the learner's was taken after its start, so it
- * gets again, in order, all that has changed here since; and copies of what was not yet on the disk
- * here then. Owned by the group's shard.
+ * <p>Equal digests are sufficient despite concurrent writes. The learner computed its digest after
+ * the catch-up started, so it receives all later entries in order, plus copies of the ranges that
+ * were not yet on the primary's disk at the start. Owned by the group's shard.
  */
 final class ChunkMatch {
-    /** Chunks that the learner has told of and that wait; it reads about as fast as its primary. */
+    /** Maximum queued inventory entries. The learner reads at about the primary's speed. */
     private static final int WAITING_MAX = 1_000_000;
 
-    /** Differences that wait to be copied; beyond, nobody looks for more. */
+    /** The comparison pauses while more than this many differences are waiting to be copied. */
     private static final int DIFFERENCES_MAX = 10_000;
 
-    /** What is to be done about the learner. */
+    /** Receives the results. */
     interface Findings {
         void compared(ChunkId chunk, boolean differs);
 
-        /** How many differences wait. */
+        /** Returns the number of differences waiting to be copied. */
         int waiting();
 
         void end();
@@ -69,10 +69,13 @@ final class ChunkMatch {
         this.findings = findings;
     }
 
-    /** Takes the next part of what the learner has; false if too much waits already. */
+    /**
+     * Queues the next page of the learner's inventory. Returns false if the queue is over its
+     * limit.
+     */
     boolean add(Inventory page) {
         if (page.chunks().isEmpty() && !page.last()) {
-            return true; // says nothing, not even where it ends
+            return true; // an empty page has no end position
         }
         told += page.chunks().size();
         pages.addLast(page);
@@ -80,7 +83,7 @@ final class ChunkMatch {
         return told <= WAITING_MAX;
     }
 
-    /** Compares more, if there is anything to compare and few differences wait. */
+    /** Continues the comparison, if a page is queued and few differences are waiting. */
     void goOn() {
         Inventory page = pages.peekFirst();
         if (isRunning || hasEnded || page == null || findings.waiting() > DIFFERENCES_MAX) {

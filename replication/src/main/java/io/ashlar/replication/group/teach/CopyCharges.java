@@ -11,16 +11,15 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the copies of one group to its learners take from the {@link CopyBudget} of the process, and
- * give back to it, whatever becomes of a learner. Owned by the group's shard, and lives as long as
- * a lead.
+ * Accounts one group's catch-up copies against the process's {@link CopyBudget}, and releases them
+ * however a catch-up ends. Lives for one term. Owned by the group's shard.
  */
 final class CopyCharges {
     private final GroupEnvironment environment;
     private final GroupContext group;
     private final Lead primary;
 
-    /** Those to which copies may be in flight; some may be learners no more. */
+    /** Learners, including former ones, that may have copies in flight. */
     private final Set<Learner> charged = new LinkedHashSet<>();
 
     CopyCharges(GroupEnvironment environment, GroupContext group, Lead primary) {
@@ -30,9 +29,8 @@ final class CopyCharges {
     }
 
     /**
-     * Whether so many bytes may be copied now; they are in flight then. Else the next tick tries
-     * again. What a process missed while it was away for a moment is urgent, and so is a group that
-     * takes no writes for want of members.
+     * Tries to reserve budget for a copy. On failure, the next tick retries. A copy is urgent after
+     * a brief absence, or if the group has too few members to accept writes.
      */
     boolean take(Learner learner, int bytes) {
         long now = environment.clock().nanos();
@@ -63,23 +61,23 @@ final class CopyCharges {
     }
 
     /**
-     * Whether the group may take on a learner now; else it is to ask again.
+     * Whether the group may start a catch-up now. Otherwise the learner must retry.
      *
-     * @param returns whether it lacks only what it missed while it was away for a moment
+     * @param returns whether the learner is missing only the writes of a brief absence
      */
     boolean mayTeach(boolean returns) {
         return isUrgent(returns)
                 || environment.copies().mayTeach(group.id(), environment.clock().nanos());
     }
 
-    /** Whether the group has learners. */
+    /** Records whether the group has learners. */
     void teaches(boolean hasLearners) {
         environment.copies().teaches(group.id(), hasLearners, environment.clock().nanos());
     }
 
     /**
-     * So many bytes need not travel, since they are zeros, or are not to be had: others may. In the
-     * learner's memory zeros are as long as anything, so they stay in flight.
+     * Refunds rate for bytes that are not sent because they are zero or lost. They still count as
+     * in flight, since zeros take up the learner's memory too.
      */
     void spare(Learner learner, int bytes) {
         if (!isUrgent(learner)) {
@@ -87,14 +85,14 @@ final class CopyCharges {
         }
     }
 
-    /** So many bytes are in flight no more. */
+    /** Releases in-flight bytes. */
     void give(Learner learner, int bytes) {
         int landed = Math.clamp(bytes, 0, learner.bytesInFlight);
         learner.bytesInFlight -= landed;
         environment.copies().end(learner.process, landed);
     }
 
-    /** What was in flight to whoever is no learner any more will never be confirmed. */
+    /** Releases the in-flight bytes of former learners, which will never be acknowledged. */
     void settle(Predicate<Learner> isCurrent) {
         for (Learner learner : List.copyOf(charged)) {
             if (!isCurrent.test(learner)) {
@@ -107,9 +105,8 @@ final class CopyCharges {
     }
 
     /**
-     * Asks a learner from time to time whether it is there, and tells it that it is not forgotten:
-     * copies may be held back for long, and comparing many chunks takes long on either side, in
-     * which nothing else may pass between the two.
+     * Sends a periodic keepalive to a learner. Throttling and long chunk comparisons can otherwise
+     * leave the stream idle for a long time.
      */
     void keepInTouch(Learner learner, long nowNanos) {
         if (nowNanos - learner.askedNanos >= environment.settings().resendNanos()) {

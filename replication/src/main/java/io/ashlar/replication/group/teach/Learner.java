@@ -6,59 +6,59 @@ import io.ashlar.common.ProcessId;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** A learner as its primary sees it. Owned by the group's shard. */
+/** A primary's state for one learner. Owned by the group's shard. */
 public final class Learner {
     public final ProcessId process;
 
-    /** Where it keeps the group; what a member's promise is bound to. */
+    /** The device that holds the learner's replica. Its membership will be bound to that device. */
     public final DeviceId device;
 
-    /** Of the targets under which it asked to learn. */
+    /** The index of the targets under which it joined. */
     public final long targetsIndex;
 
-    /** Bytes that it lets this process have in flight, over all groups. */
+    /** The bytes that it allows this process to have in flight, across all groups. */
     final long copyBytesMax;
 
     final long learnId;
     final boolean full;
 
-    /** Whether it has a part of the group already, and lacks what happened since. */
+    /** Whether it already has a replica, and is missing only recent writes. */
     final boolean returns;
 
-    /** Of the first entry that it gets. */
+    /** The sequence number of the first entry sent to it. */
     final long firstSequence;
 
-    /** What is to be copied yet. */
+    /** Ranges still to be copied. */
     final ArrayDeque<BlockRange> copies = new ArrayDeque<>();
 
-    /** Looks for what it lacks, if its log does not tell. */
+    /** The full comparison, if the logs do not overlap. */
     @Nullable ChunkMatch comparison;
 
-    /** Whether all copies are in {@link #copies} or done. */
+    /** Whether all missing ranges have been queued in {@link #copies}. */
     boolean listed;
 
-    /** Copies being read. */
+    /** The number of copies being read. */
     int reading;
 
-    /** Bytes read or sent that the learner has not confirmed. */
+    /** Bytes read or sent that the learner has not acknowledged. */
     int bytesInFlight;
 
-    /** When it was last asked whether it is there. */
+    /** When the last keepalive was sent. */
     long askedNanos;
 
     /** Bytes of copies sent to it so far. */
     long copiedBytes;
 
-    /** Whether it was told that it has everything. */
+    /** Whether LearnDone has been sent. */
     boolean doneSent;
 
-    /** Whether it has everything, on stable storage. */
+    /** Whether it has caught up, durably. */
     boolean level;
 
-    /** All entries since it began up to here are on its stable storage. */
+    /** All entries from its start up to this one are durable on it. */
     long durable;
 
-    /** Entries that were sent and are not confirmed, and the bytes of their data. */
+    /** Unacknowledged entries and their data sizes. */
     private final ArrayDeque<Sent> backlog = new ArrayDeque<>();
 
     private long backlogBytes;
@@ -96,7 +96,7 @@ public final class Learner {
         backlogBytes += bytes;
     }
 
-    /** Takes the confirmation of all entries up to a sequence. */
+    /** Handles the acknowledgement of all entries up to a sequence number. */
     void onDurable(long sequence) {
         durable = Math.max(durable, sequence);
         while (!backlog.isEmpty() && backlog.getFirst().sequence() <= durable) {
@@ -104,7 +104,7 @@ public final class Learner {
         }
     }
 
-    /** Bytes of entries that wait in its memory, or on the way there. */
+    /** Returns the bytes of unacknowledged entries. */
     long backlogBytes() {
         return backlogBytes;
     }

@@ -10,26 +10,26 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a learner must be sent, from its log and the primary's (docs/protocol.md, "Learners").
+ * The ranges that a learner needs, computed from its log and the primary's (docs/protocol.md,
+ * "Learners").
  *
- * @param full logs do not reach each other: any chunk may differ
- * @param sequence of the last entry that both logs share, 0 if none
- * @param lacking the ranges that either log names after it, and those of the learner's that were
- *     perhaps never committed
+ * @param full whether the logs do not overlap, so that any chunk may differ
+ * @param sequence the last entry common to both logs, or 0
+ * @param lacking the ranges in either log after that entry, and those of the learner's possibly
+ *     uncommitted entries
  */
 record LogMatch(boolean full, long sequence, Set<BlockRange> lacking) {
     private static final LogMatch FULL = new LogMatch(true, 0, Set.of());
 
     /**
-     * Compares the logs from where both begin. Entries are the same if epoch and sequence are; the
-     * shared part ends with the first difference. A tail that the learner got as member of a lead
-     * that failed may differ although later entries are the same, so nothing of its log above its
-     * committed point is trusted.
+     * Compares the logs from their first common sequence number to the first difference in epoch or
+     * sequence number. Entries that the learner received in a failed term may differ even if later
+     * ones match, so nothing above its commit point is trusted.
      *
      * @param primary the primary's log
-     * @param reachesOrigin whether it has every entry since the group was made
-     * @param join what the learner holds
-     * @param rules all of them, but in mutants of the simulation
+     * @param reachesOrigin whether that log has every entry since the group was created
+     * @param join the learner's state
+     * @param rules all enabled, except in the simulation's mutants
      */
     static LogMatch of(List<LogEntry> primary, boolean reachesOrigin, Join join, PgRules rules) {
         boolean byTail = rules.has(Rule.MATCH_TAIL);

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The blocks that any of some ranges names, each once. Entries of a log name the same blocks over
- * and over; whoever copies range by range would copy a block as often as it was written.
+ * Merges block ranges. Log entries often cover the same blocks, which would otherwise be copied
+ * once per write.
  */
 final class RangeUnion {
     private static final Comparator<BlockRange> IN_ORDER =
@@ -17,7 +17,7 @@ final class RangeUnion {
 
     private RangeUnion() {}
 
-    /** Ranges in order that neither overlap nor touch. */
+    /** Returns sorted ranges that neither overlap nor adjoin. */
     static List<BlockRange> of(Collection<BlockRange> ranges) {
         List<BlockRange> sorted = new ArrayList<>(ranges);
         sorted.sort(IN_ORDER);

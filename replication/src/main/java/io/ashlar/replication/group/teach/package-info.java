@@ -1,4 +1,7 @@
-/** How a primary makes members of learners: {@link io.ashlar.replication.group.teach.CatchUp}. */
+/**
+ * The primary's side of a learner's catch-up. Start at {@link
+ * io.ashlar.replication.group.teach.CatchUp}.
+ */
 @NullMarked
 package io.ashlar.replication.group.teach;
 

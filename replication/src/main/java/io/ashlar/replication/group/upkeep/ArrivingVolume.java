@@ -35,17 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a volume that moves to this group's pool (ADR 18): of each frozen layer what it shows
- * beyond the one before, from the groups where the volume lies, and into the same layer here. What
- * is frozen does not change, so it matters to nobody whether a block is fetched twice, or by which
- * primary. Owned by the group's shard.
+ * Copies a volume that is moving into this group's pool (ADR 18). For each frozen layer, it fetches
+ * the blocks that differ from the previous layer from the source groups, and writes them to the
+ * same layer here. Frozen layers are immutable, so copying is idempotent across retries and
+ * primaries. Owned by the group's shard.
  */
 public final class ArrivingVolume implements Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(ArrivingVolume.class);
     private static final int PAGE = 64;
     private static final int PIECE = 256 * 1024 / Sizes.BLOCK_BYTES;
 
-    /** Pieces on their way at a time. */
+    /** Maximum pieces in flight. */
     private static final int PIECES_MAX = 8;
 
     private final Lead primary;
@@ -56,7 +56,7 @@ public final class ArrivingVolume implements Upkeep {
     private final Sweep sweep;
     private @Nullable Pass pass;
 
-    /** Not before then does it begin anew after something came in its way. */
+    /** The earliest time to retry after a failed pass. */
     private long againNanos;
 
     public ArrivingVolume(
@@ -75,7 +75,7 @@ public final class ArrivingVolume implements Upkeep {
         this.againNanos = environment.clock().nanos();
     }
 
-    /** Looks for a layer that this group is to have. */
+    /** Starts a pass if a job has a layer for this group to copy. */
     @Override
     public void onTick(long nowNanos) {
         Pass running = pass;
@@ -102,13 +102,13 @@ public final class ArrivingVolume implements Upkeep {
                 && group.view().volumes().containsKey(move.volume());
     }
 
-    /** One layer of one volume. */
+    /** The copy of one layer of one volume. */
     private final class Pass {
         private final long job;
         private final JobKind.MovePool move;
         private final VolumeId volume;
 
-        /** Chunks where a page begins that is to be asked for. */
+        /** The first chunks of the pages still to be listed. */
         private final Deque<Long> pages = new ArrayDeque<>();
 
         private final Deque<Piece> pieces = new ArrayDeque<>();
@@ -120,7 +120,7 @@ public final class ArrivingVolume implements Upkeep {
             this.volume = move.volume();
         }
 
-        /** Whether the job still wants this layer of this group. */
+        /** Whether the job still needs this layer from this group. */
         boolean goesOn() {
             JobRecord now = group.view().jobs().all().get(job);
             return pass == this
@@ -133,7 +133,7 @@ public final class ArrivingVolume implements Upkeep {
 
         private void giveUp(String reason) {
             if (pass == this) {
-                LOG.info("{}: {} does not get on: {}", group.id(), volume, reason);
+                LOG.info("{}: the move of {} will be retried: {}", group.id(), volume, reason);
                 againNanos = environment.clock().nanos() + environment.settings().resendNanos();
                 pass = null;
             }
@@ -147,9 +147,12 @@ public final class ArrivingVolume implements Upkeep {
             }
         }
 
-        // ---- what was left here by a move that was given up
+        // ---- cleanup after an aborted move
 
-        /** Nothing but the layer that comes is of this move; what is above it would show. */
+        /**
+         * Trims all layers of the volume other than the incoming one. They are left from an earlier
+         * move, and would become visible.
+         */
         private void clean(Optional<ChunkId> after) {
             replica.device().chunks(group.id(), after, PAGE, group.shard(), this::clean);
         }
@@ -172,7 +175,7 @@ public final class ArrivingVolume implements Upkeep {
             }
         }
 
-        // ---- where the layer differs from the one before
+        // ---- listing changes
 
         private Pool pool(int id) {
             return java.util.Objects.requireNonNull(group.view().pools().get(id), "a pool");
@@ -182,7 +185,10 @@ public final class ArrivingVolume implements Upkeep {
             return java.util.Objects.requireNonNull(group.view().volumes().get(volume), "a volume");
         }
 
-        /** Both pools have a power of two of groups: so this group's chunks lie in a few there. */
+        /**
+         * Both pools have a power-of-two group count, so this group's chunks come from a few source
+         * groups.
+         */
         private void begin() {
             int here = pool(move.pool()).pgCount();
             int there = pool(record().pool()).pgCount();
@@ -219,7 +225,7 @@ public final class ArrivingVolume implements Upkeep {
             }
             Long page = pages.poll();
             if (page == null) {
-                group.finishLayer(job, move.copying()); // all that it relies on is committed
+                group.finishLayer(job, move.copying()); // all of the layer's entries are committed
             } else if (page >= record().chunkCountOfAll()) {
                 goOn();
             } else {
@@ -259,7 +265,7 @@ public final class ArrivingVolume implements Upkeep {
             }
         }
 
-        // ---- what it shows there
+        // ---- copying
 
         private void fetch(Piece piece) {
             BlockRange range = piece.range();
@@ -279,7 +285,7 @@ public final class ArrivingVolume implements Upkeep {
                         if (Arrays.equals(blocks.checksums(), done.checksums())) {
                             append(range, blocks, began);
                         } else {
-                            giveUp(range + " was damaged on its way");
+                            giveUp(range + " was corrupted in transit");
                         }
                     });
         }
@@ -287,12 +293,12 @@ public final class ArrivingVolume implements Upkeep {
         private void append(BlockRange range, Blocks blocks, long began) {
             boolean isZero = blocks.data().isZero();
             if (isZero && move.copied() == 0) {
-                onPiece(began); // nothing is below that would show
+                onPiece(began); // no older layer to hide
                 return;
             }
             var cipher = environment.ciphers().of(record());
             if (cipher == null || !primary.takesMore()) {
-                giveUp(cipher == null ? "its key is missing" : "the group takes no writes");
+                giveUp(cipher == null ? "its key is missing" : "the group is not accepting writes");
                 return;
             }
             gate.acquire(
@@ -323,14 +329,14 @@ public final class ArrivingVolume implements Upkeep {
             }
         }
 
-        /** Hosts that wait get their time, unless they wait for this. */
+        /** Throttles for host I/O, unless the volume's own hosts are waiting for the move. */
         private void onPiece(long began) {
             Runnable next =
                     () -> {
                         underWay--;
                         goOn();
                     };
-            VolumeRecord now = group.view().volumes().get(volume); // it may have been deleted
+            VolumeRecord now = group.view().volumes().get(volume); // may have been deleted
             if (now != null && PoolMoves.isHeld(group.view(), now)) {
                 next.run();
             } else {
@@ -351,16 +357,16 @@ public final class ArrivingVolume implements Upkeep {
                                 if (reply instanceof PgReply.Done done) {
                                     then.accept(done);
                                 } else {
-                                    giveUp(request.pg() + " answers " + reply);
+                                    giveUp(request.pg() + " replied " + reply);
                                 }
                             });
         }
     }
 
-    /** Blocks of the layer that are to be had here. */
+    /** A range of the layer to copy. */
     private record Piece(BlockRange range, boolean isZero) {}
 
-    /** The job may have changed. */
+    /** Reacts to job changes without waiting for a tick. */
     @Override
     public void onView(ControlState former) {
         if (former.jobs() != group.view().jobs()) {

@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Goes through the chunks that a volume has in a group, one after the other. Each comes once,
- * however many layers it has. Owned by the group's shard.
+ * Visits a volume's chunks in a group sequentially, once per chunk regardless of its number of
+ * layers. Owned by the group's shard.
  */
 final class ChunkWalk {
     private static final int PAGE = 64;
 
-    /** What is to be done about a chunk. */
+    /** The action for one chunk. */
     interface Visit {
         /**
-         * @param then goes on to the next one
+         * @param then continues with the next chunk
          */
         void chunk(long index, Runnable then);
     }
@@ -33,7 +33,8 @@ final class ChunkWalk {
     private final Runnable end;
 
     /**
-     * @param isWanted asked before each chunk; once it is not, the walk ends without a word
+     * @param isWanted checked before each chunk; if false, the walk stops without calling {@code
+     *     end}
      * @param end called after the last chunk
      */
     ChunkWalk(

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies what shows through a volume into its own newest layer, for a job, so that it can do
- * without what it rests on: chunk by chunk, by entries of the log like any other, with a rest after
- * each while hosts wait. A copy writes what is seen already, so that it matters to nobody when it
- * is made, whether twice, or to a layer that a snapshot freezes after it was read. Owned by the
- * group's shard.
+ * Runs a flatten job in one group: copies the blocks that a volume inherits into its own newest
+ * layer, so that it no longer depends on its origin. It works chunk by chunk with ordinary log
+ * entries, throttled while host I/O is waiting. A copy writes contents that are already visible, so
+ * it is safe at any time, when repeated, and if a snapshot freezes the layer after the read. Owned
+ * by the group's shard.
  */
 public final class Flattening implements Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(Flattening.class);
@@ -46,18 +46,18 @@ public final class Flattening implements Upkeep {
     private final RangeGate gate;
     private final SeenBlocks seen;
 
-    /** What is under way, if anything is. */
+    /** The running job, if any. */
     private @Nullable JobRecord job;
 
     private VolumeId volume = new VolumeId(1);
 
-    /** Not before then does it begin anew after something came in its way. */
+    /** The earliest time to retry after a failed pass. */
     private long againNanos;
 
-    /** The last entry that the pass relied on, when it has gone through all; else 0. */
+    /** After a complete pass, the last entry that it depends on; otherwise 0. */
     private long passedSequence;
 
-    /** Volumes whose chunks are to be gone through yet. */
+    /** The ancestor volumes still to be scanned. */
     private final Deque<VolumeId> beneath = new ArrayDeque<>();
 
     public Flattening(
@@ -75,7 +75,7 @@ public final class Flattening implements Upkeep {
         this.seen = seen;
     }
 
-    /** Looks for a job that wants something of this group. */
+    /** Starts a job that has work for this group. */
     @Override
     public void onTick(long nowNanos) {
         if (passedSequence > 0) {
@@ -105,7 +105,7 @@ public final class Flattening implements Upkeep {
         }
     }
 
-    /** The volume, while the job goes on; null if it does not, after which a tick looks again. */
+    /** Returns the volume while the job is running. Otherwise ends the pass and returns null. */
     private @Nullable VolumeRecord record() {
         JobRecord began = job;
         JobRecord now = began == null ? null : group.view().jobs().all().get(began.id());
@@ -142,8 +142,9 @@ public final class Flattening implements Upkeep {
     }
 
     /**
-     * A host's write that was found in the volume's own layer may still be lost with this primary;
-     * its block would then show nothing. So the group is done when all that was found is committed.
+     * A host's write that the pass found in the volume's own layer may still be lost with this
+     * primary, leaving its block without the inherited data. So the group finishes only when all
+     * such entries are committed.
      */
     private void finishIfCommitted() {
         JobRecord began = job;
@@ -160,13 +161,13 @@ public final class Flattening implements Upkeep {
     private void look(long index, Runnable then) {
         VolumeRecord record = record();
         if (record != null && !group.holds(record, index)) {
-            then.run(); // it is smaller than what it rests on
+            then.run(); // the volume is smaller than its origin
         } else {
             copy(index, then);
         }
     }
 
-    /** Copies what the volume shows of a chunk, and has in no layer of its own. */
+    /** Copies the blocks of a chunk that the volume inherits and has in none of its own layers. */
     private void copy(long index, Runnable then) {
         VolumeRecord record = record();
         if (record != null) {
@@ -180,7 +181,7 @@ public final class Flattening implements Upkeep {
         }
     }
 
-    /** What none of the volume's own layers has of a chunk, in pieces. */
+    /** Returns, in pieces, the ranges of a chunk that none of the volume's own layers contains. */
     private static Deque<BlockRange> lacking(VolumeRecord record, long index, ChunkLayers own) {
         VolumeLayers layers = record.layers();
         BitSet has = new BitSet();
@@ -207,7 +208,10 @@ public final class Flattening implements Upkeep {
             return;
         }
         if (!primary.takesMore()) {
-            LOG.info("{}: flattening {} waits until the group takes writes", group.id(), volume);
+            LOG.info(
+                    "{}: flattening {} is paused until the group accepts writes",
+                    group.id(),
+                    volume);
             job = null;
             return;
         }
@@ -222,12 +226,12 @@ public final class Flattening implements Upkeep {
                     }
                     if (now.layers().newest() != range.chunk().layer()
                             && environment.rules().has(Rule.FLATTEN_NEWEST)) {
-                        // A snapshot has frozen the layer; what was written since is not its.
+                        // A snapshot has frozen the layer. Later writes must not be copied into it.
                         gate.release(range);
                         copy(range.chunk().index(), done);
                         return;
                     }
-                    // What lies beneath is of the same view as the range's layer.
+                    // The older layers are taken from the same view as the range's layer.
                     seen.read(
                             range,
                             blocks -> {
@@ -242,11 +246,10 @@ public final class Flattening implements Upkeep {
             return;
         }
         if (blocks == null) {
-            // Without what it rests on the volume would show zeros there, and nobody would know.
+            // Detaching the origin would silently turn the block into zeros.
             LOG.error(
                     LogMarkers.READ_FAILED,
-                    "{}: no member has an intact copy of what shows at {}; the volume keeps what"
-                            + " it rests on until that is written",
+                    "{}: no member has an intact copy of the inherited data at {}; the volume depends on its origin until that range is overwritten",
                     group.id(),
                     range);
             job = null;

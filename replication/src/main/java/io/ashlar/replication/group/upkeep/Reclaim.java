@@ -30,14 +30,14 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives back the space of blocks that only deleted snapshots showed (docs/protocol.md, "Reclaim"):
- * chunk by chunk, by entries of the log like any other, with a rest after each while hosts wait. A
- * volume is looked through when a lead begins, when its layers change, and from time to time, since
- * what hosts overwrite after that was shown by nobody else. That a snapshot is taken leaves nothing
- * over, and costs nothing here. Owned by the group's shard.
+ * Frees blocks that only deleted snapshots referenced (docs/protocol.md, "Reclaim"). It works chunk
+ * by chunk with ordinary log entries, throttled while host I/O is waiting. A volume is scanned at
+ * the start of a term, when its layers change, and periodically, since later overwrites can leave
+ * further blocks unreferenced. Taking a snapshot creates no garbage and triggers no scan. Owned by
+ * the group's shard.
  */
 public final class Reclaim implements Upkeep {
-    /** How often volumes with layers are looked through without a reason. */
+    /** Interval between periodic scans of layered volumes. */
     private static final long AGAIN_NANOS = 3_600_000_000_000L;
 
     private final Lead primary;
@@ -46,12 +46,12 @@ public final class Reclaim implements Upkeep {
     private final Replica replica;
     private final RangeGate gate;
 
-    /** Volumes that are to be looked through. */
+    /** Volumes waiting to be scanned. */
     private final Set<VolumeId> due = new LinkedHashSet<>();
 
     private @Nullable VolumeId volume;
 
-    /** Who sees anything of a volume, as of these volumes. */
+    /** Cached readers of one volume, and the volume table they were computed from. */
     private List<List<LayerSpan>> readers = List.of();
 
     private @Nullable VolumeId readersOf;
@@ -109,8 +109,8 @@ public final class Reclaim implements Upkeep {
     }
 
     /**
-     * Whether the volume has layers here. What arrives of one from another pool is laid out for
-     * readers who are still to come.
+     * Whether the volume has layers here. A volume that is moving in from another pool is excluded:
+     * its layers are laid out for future readers.
      */
     private boolean isLayered(VolumeRecord volume) {
         return volume.layer() != ChunkId.FIRST_LAYER && volume.pool() == group.id().pool();
@@ -118,7 +118,7 @@ public final class Reclaim implements Upkeep {
 
     private void next() {
         if (group.view().recovery().isOpen()) {
-            return; // the state may not know every reader
+            return; // the recovered state may not list every reader
         }
         while (volume == null && !due.isEmpty() && primary.isServing()) {
             VolumeId first = due.iterator().next();
@@ -130,7 +130,7 @@ public final class Reclaim implements Upkeep {
                                 group,
                                 replica,
                                 first,
-                                primary::isServing, // the next lead begins anew
+                                primary::isServing, // the next term starts over
                                 (index, then) -> look(first, index, then),
                                 this::end)
                         .begin();
@@ -164,7 +164,7 @@ public final class Reclaim implements Upkeep {
         Deque<BlockRange> ranges = new ArrayDeque<>();
         VolumeRecord record = group.view().volumes().get(of);
         if (record == null || !isLayered(record) || !primary.isServing()) {
-            return ranges; // the sweep of deleted volumes takes all of it
+            return ranges; // Sweep frees deleted volumes
         }
         int blocks = record.chunkBytes() / Sizes.BLOCK_BYTES;
         LayerGarbage.of(of, index, blocks, chunk, readers(record))
@@ -213,7 +213,7 @@ public final class Reclaim implements Upkeep {
         }
     }
 
-    /** Of a first layer nobody knows without a look which blocks it has. */
+    /** The index does not record which blocks a first layer has, so they are inspected. */
     private static boolean isThere(Inspection found) {
         for (int checksum : found.checksums()) {
             if (checksum != Crc32c.OF_ZERO_BLOCK) {

@@ -36,25 +36,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares what the members of a group hold, piece by piece, and mends what differs
- * (docs/protocol.md, "Scrub"). A piece is compared at one point of the log: it is held against
- * changes, as a copy for a learner is, and all that was appended to it is committed, so that every
- * member has exactly that. It is let go when the repairs are entries of the log.
+ * Compares a group's replicas piece by piece and repairs differences (docs/protocol.md, "Scrub").
+ * Each piece is compared at a single point in the log: it is locked, as for a catch-up copy, and
+ * all its entries are committed, so every member must have the same contents. It is unlocked once
+ * the repairs are appended.
  *
- * <p>A light pass looks for every chunk on every member, and at one piece of each, another one each
- * time; a deep pass looks at all. A member that does not answer in time ends the pass; nothing
- * waits for it. Owned by the group's shard, and lives as long as a lead.
+ * <p>A light pass checks that every chunk exists on every member and compares one piece of each, a
+ * different one each pass. A deep pass compares everything. A member that times out ends the pass,
+ * and blocks nothing else. Lives for one term. Owned by the group's shard.
  */
 public final class Scrub implements Upkeep {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
-    /** What is being looked at. */
+    /** The state of a running pass. */
     private static final class Pass {
         final ScrubRecord.Order order;
         final ArrayDeque<ChunkId> chunks = new ArrayDeque<>();
         Optional<ChunkId> after;
 
-        /** The last chunk that is done with. */
+        /** The last completed chunk. */
         Optional<ChunkId> last;
 
         boolean isListed;
@@ -64,7 +64,7 @@ public final class Scrub implements Upkeep {
         long chunksDone;
         long stepBeganNanos;
 
-        /** Entries that are not committed yet; only when they are has the pass mended anything. */
+        /** Uncommitted repair entries. The pass completes only when they are committed. */
         int repairsOpen;
 
         Pass(ScrubRecord.Order order, Optional<ChunkId> after) {
@@ -74,7 +74,7 @@ public final class Scrub implements Upkeep {
         }
     }
 
-    /** A question that all members have been asked, and what they have said. */
+    /** A query sent to all members, and their replies. */
     private static final class Question<T> {
         final long id;
         final SortedMap<NodeId, ProcessId> asked;
@@ -170,7 +170,7 @@ public final class Scrub implements Upkeep {
         checkAnswers(inspections, nowNanos);
     }
 
-    /** Whether no pass is under way or due. */
+    /** Whether no pass is running or due. */
     @Override
     public boolean isAtRest(long nowNanos) {
         return pass == null && !record.isDue(nowNanos);
@@ -183,7 +183,7 @@ public final class Scrub implements Upkeep {
             return;
         }
         record.begin(order);
-        // The chunks of a volume follow each other.
+        // A volume's chunks are contiguous in the listing.
         Optional<ChunkId> after = order.volume().flatMap(volume -> ChunkId.before(volume, 0));
         Optional<ChunkId> compared = record.comparedTo(order);
         pass = new Pass(order, compared.or(() -> after));
@@ -221,7 +221,7 @@ public final class Scrub implements Upkeep {
         }
     }
 
-    // ---- questions
+    // ---- queries
 
     private SortedMap<NodeId, ProcessId> members() {
         SortedMap<NodeId, ProcessId> members = new TreeMap<>();
@@ -245,7 +245,7 @@ public final class Scrub implements Upkeep {
         return question;
     }
 
-    /** Ends the pass if a member is silent; begins a question anew if it went to others. */
+    /** Ends the pass if a member has timed out. Repeats the query if the membership has changed. */
     private void checkAnswers(@Nullable Question<?> question, long nowNanos) {
         Pass running = pass;
         if (question == null || running == null) {
@@ -305,7 +305,7 @@ public final class Scrub implements Upkeep {
                         own -> answered(lists, question.id, environment.self(), own));
     }
 
-    /** All chunks that any member has, as far as every one of them has told. */
+    /** Merges the members' chunk lists, up to the point that all of them have reached. */
     private void merge(Pass running, SortedMap<NodeId, List<ChunkId>> found) {
         lists = null;
         TreeSet<ChunkId> all = new TreeSet<>();
@@ -324,8 +324,8 @@ public final class Scrub implements Upkeep {
     }
 
     /**
-     * Goes on between two pieces, where nothing is held: the only place where a pass may stop that
-     * its job does not want any more.
+     * Advances to the next piece. Nothing is locked here, so this is the only place where a
+     * cancelled pass may stop.
      */
     private void next(Pass running) {
         while (!closed && pass == running) {
@@ -348,7 +348,7 @@ public final class Scrub implements Upkeep {
             } else if (!running.chunks.isEmpty()) {
                 take(running, running.chunks.removeFirst());
             } else if (running.isListed && running.repairsOpen > 0) {
-                return; // the last repair goes on from here
+                return; // the last repair resumes from here
             } else if (running.isListed) {
                 end(running, null);
             } else {
@@ -369,7 +369,7 @@ public final class Scrub implements Upkeep {
         }
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
         if (volume == null) {
-            return; // it was deleted, and its chunks are being trimmed
+            return; // deleted; its chunks are being trimmed
         }
         int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
         int pieceBlocks = Math.min(blocks, settings.pieceBytes() / Sizes.BLOCK_BYTES);
@@ -420,8 +420,8 @@ public final class Scrub implements Upkeep {
     private void judge(Pass running, BlockRange range, SortedMap<NodeId, Inspection> copies) {
         inspections = null;
         if (!primary.hasLease()) {
-            // Another may lead, and write: then copies differ, and nothing is wrong.
-            end(running, "the lead may have passed to another node");
+            // Another primary may be writing, in which case replicas differ legitimately.
+            end(running, "another node may have become primary");
             return;
         }
         ArrayDeque<Repair> repairs = new ArrayDeque<>();
@@ -444,7 +444,8 @@ public final class Scrub implements Upkeep {
                     repairs.addLast(new Repair(block, verdict));
                 }
                 case UNDECIDED -> {
-                    reportInconsistent(block, copies, i, "left, since nobody knows which counts");
+                    reportInconsistent(
+                            block, copies, i, "not repaired, since the correct one is unknown");
                     reportUnrecoverable(block);
                 }
                 case LOST -> reportUnrecoverable(block);
@@ -501,7 +502,7 @@ public final class Scrub implements Upkeep {
         return "4096 bytes at " + offset + " of volume " + volume.name();
     }
 
-    /** Writes good contents as ordinary entries, to all members; then lets the piece go. */
+    /** Appends the correct contents as ordinary entries for all members, then unlocks the piece. */
     private void repair(Pass running, BlockRange range, ArrayDeque<Repair> repairs) {
         if (closed || pass != running) {
             return;

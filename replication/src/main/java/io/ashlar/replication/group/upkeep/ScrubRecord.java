@@ -12,18 +12,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this process remembers of a group's scrubs, over its leads of the group. Only in memory: a
- * pass costs little more than it brings, so one too many after a restart is better than a command
- * of the control plane for each. Owned by the group's shard.
+ * A group's scrub history in this process, across terms. Kept only in memory: an extra pass after a
+ * restart is cheaper than a Raft command for every pass. Owned by the group's shard.
  */
 public final class ScrubRecord {
-    /** Longest wait until a pass that a job wants is tried again. */
+    /** Maximum delay before a job's pass is retried. */
     private static final long ORDER_RETRY_NANOS_MAX = 5_000_000_000L;
 
     /**
-     * A pass.
+     * The parameters of a pass.
      *
-     * @param job that wants it, or 0 if its time has come
+     * @param job the job that requested it, or 0 for a scheduled pass
      */
     public record Order(long job, Optional<VolumeId> volume, boolean deep) {
         boolean isForJob() {
@@ -31,7 +30,7 @@ public final class ScrubRecord {
         }
     }
 
-    /** Where a pass stopped that could not go on: all up to {@code last} has been compared. */
+    /** Where an interrupted pass stopped. All chunks up to {@code last} have been compared. */
     private record Stopped(Order order, ChunkId last) {}
 
     private final PgId pg;
@@ -44,7 +43,7 @@ public final class ScrubRecord {
     private @Nullable Order order;
     private long orderDueNanos;
 
-    /** The last job for which a pass has ended well. */
+    /** The last job whose pass completed. */
     private long jobDone;
 
     private String problem = "";
@@ -56,8 +55,8 @@ public final class ScrubRecord {
     long inconsistent;
 
     /**
-     * @param salt another one for each process, so that the groups that come first after a start
-     *     are others each time
+     * @param salt differs for each process, so that different groups are scrubbed first after each
+     *     start
      */
     public ScrubRecord(PgId pg, ScrubSettings settings, long nowNanos, long salt) {
         this.pg = pg;
@@ -67,7 +66,7 @@ public final class ScrubRecord {
         this.deepDueNanos = nowNanos + spread(~salt, settings.deepNanos());
     }
 
-    /** Some time within an interval, so that the groups do not come all at once. */
+    /** Returns a pseudo-random offset within an interval, to spread the groups' passes. */
     private long spread(long salt, long interval) {
         long z = (salt + pg.index()) * 0x9E37_79B9_7F4A_7C15L + pg.pool();
         z = (z ^ z >>> 30) * 0xBF58_476D_1CE4_E5B9L;
@@ -76,14 +75,13 @@ public final class ScrubRecord {
     }
 
     /**
-     * What jobs want of the group, by the newest view; it is not taken back by a pass, but by the
-     * view.
+     * Sets the pass that a job requests, according to the newest view. Only a later view clears it.
      */
     public void want(@Nullable Order wanted) {
         order = wanted;
     }
 
-    /** Whether a pass that has begun is wanted still. */
+    /** Whether a running pass is still requested. */
     boolean isWanted(Order pass) {
         return !pass.isForJob() || pass.equals(order);
     }
@@ -96,7 +94,7 @@ public final class ScrubRecord {
         return isOrdered() && nowNanos - orderDueNanos >= 0;
     }
 
-    /** What should be done now. Null if nothing. */
+    /** Returns the pass that is due, or null. */
     @Nullable Order due(long nowNanos) {
         if (isOrderDue(nowNanos)) {
             return order;
@@ -112,7 +110,10 @@ public final class ScrubRecord {
                 || nowNanos - deepDueNanos >= 0;
     }
 
-    /** A pass begins: what it will look at is no longer known to be lost. */
+    /**
+     * Starts a pass. A deep pass clears the unrecoverable blocks in its scope, since it checks them
+     * again.
+     */
     void begin(Order pass) {
         if (pass.deep) {
             unrecoverable.removeIf(place ->
@@ -121,8 +122,8 @@ public final class ScrubRecord {
     }
 
     /**
-     * The last chunk that the same pass has compared already: a member that is slow once must not
-     * keep a long pass from ever coming to its end.
+     * Returns where an interrupted run of this pass stopped. Resuming there keeps an occasionally
+     * slow member from preventing a long pass from ever finishing.
      */
     Optional<ChunkId> comparedTo(Order pass) {
         Stopped before = stopped;
@@ -131,7 +132,7 @@ public final class ScrubRecord {
                 : Optional.empty();
     }
 
-    /** A pass has ended well. */
+    /** Records a completed pass. */
     void ended(Order pass, long nowNanos) {
         problem = "";
         stopped = null;
@@ -152,9 +153,9 @@ public final class ScrubRecord {
     }
 
     /**
-     * A pass could not go on; nothing was harmed.
+     * Records an interrupted pass.
      *
-     * @param last chunk that it has compared, if any
+     * @param last the last chunk compared, if any
      */
     void broken(Order pass, Optional<ChunkId> last, String why, long nowNanos) {
         problem = why;
@@ -164,7 +165,10 @@ public final class ScrubRecord {
         deepDueNanos = Math.max(deepDueNanos, nowNanos + settings.retryNanos());
     }
 
-    /** Notes a block that no member has intact; false if it is known, or too many are. */
+    /**
+     * Records a block that no member has intact. Returns false if it is already recorded or the
+     * list is full.
+     */
     boolean noteUnrecoverable(ChunkId chunk, int block) {
         return unrecoverable.size() < ScrubStatus.PLACES_MAX
                 && unrecoverable.add(new ScrubStatus.Place(chunk, block));

@@ -10,41 +10,37 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done about one block after all members have told what they hold of it at one point
- * of the log. Pure.
+ * The action for one block, given every member's inspection of it at one point in the log.
  *
- * <p>Intact copies that differ must never be. Should they, then a disk has lost a write and says
- * nothing (its old contents still match their checksum), or this software is wrong. A disk that
- * lies is one disk: so what most of the members hold is taken for what was acknowledged. Without
- * such a majority it is the primary's copy, if that is intact: it is what hosts have read since it
- * leads, and any other choice would show them something else. If that does not help either, nobody
- * knows, and nothing is changed.
+ * <p>Intact replicas should never differ. If they do, either a disk silently lost a write (its old
+ * contents still match their checksum), or there is a bug. A lost write affects one disk, so the
+ * majority's contents are taken as correct. Without a majority, the primary's replica is used if it
+ * is intact, since hosts have been reading it. Otherwise nothing is changed.
  *
- * @param kind what it is
- * @param checksum of the contents that all members should have, for a repair
- * @param sources members that have them intact, for a repair; at least one
- * @param damaged how many copies are damaged
+ * @param kind the action
+ * @param checksum for a repair, the checksum of the correct contents
+ * @param sources for a repair, the members that have them; at least one
+ * @param damaged the number of corrupt replicas
  */
 record ScrubVerdict(Kind kind, int checksum, List<NodeId> sources, int damaged) {
-    /** What is to be done. */
     enum Kind {
-        /** All is well. */
+        /** All replicas are intact and equal. */
         EQUAL,
-        /** Some copies are damaged; the others are equal, and good. */
+        /** Some replicas are corrupt, and the others are equal. */
         REPAIR,
-        /** Intact copies differ, and it is decided which one counts. */
+        /** Intact replicas differ, and the correct one has been determined. */
         REPAIR_INCONSISTENT,
-        /** Intact copies differ, and nobody knows which one counts. */
+        /** Intact replicas differ, and the correct one cannot be determined. */
         UNDECIDED,
-        /** No copy is intact. */
+        /** No replica is intact. */
         LOST
     }
 
     /**
-     * The verdict on a block.
+     * Evaluates one block.
      *
-     * @param index of the block in the inspections
-     * @param copies by member, the primary's among them
+     * @param index the block's index in the inspections
+     * @param copies the inspections by member, including the primary
      */
     static ScrubVerdict of(int index, NodeId primary, SortedMap<NodeId, Inspection> copies) {
         TreeMap<Integer, List<NodeId>> holders = new TreeMap<>();

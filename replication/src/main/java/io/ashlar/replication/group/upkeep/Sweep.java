@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Frees what a group has of volumes that do not lie there any more. Owned by the group's shard. */
+/**
+ * Frees a group's chunks of volumes that were deleted or moved to another pool. Owned by the
+ * group's shard.
+ */
 public final class Sweep implements Upkeep {
     private static final int PAGE = 256;
 
@@ -38,13 +41,13 @@ public final class Sweep implements Upkeep {
         this.gate = gate;
     }
 
-    /** Trims chunks of volumes that are gone, or in another pool, as entries like any other. */
+    /** Trims such chunks with ordinary log entries. */
     @Override
     public void onServing() {
         after(Optional.empty());
     }
 
-    /** The same when volumes go. */
+    /** Sweeps again when a volume may have been removed. */
     @Override
     public void onView(ControlState former) {
         ControlState newer = group.view();
@@ -58,7 +61,7 @@ public final class Sweep implements Upkeep {
         }
     }
 
-    /** Whether a volume has come to another pool, or will not. */
+    /** Whether a pool move has completed or been aborted. */
     private static boolean haveMoved(ControlState former, ControlState newer) {
         return (newer.jobs() != former.jobs() || newer.volumes() != former.volumes())
                 && !PoolMoves.underWay(newer).containsAll(PoolMoves.underWay(former));
@@ -83,7 +86,7 @@ public final class Sweep implements Upkeep {
                                             .filter(chunk -> group.isForeign(chunk.volume()))
                                             .toList();
                             if (!foreign.isEmpty()) {
-                                // A clone may just be reading what it rested on a moment ago.
+                                // A just-flattened clone may still be reading from its origin.
                                 primary.afterReads(() -> trim(foreign));
                             }
                             if (chunks.size() == PAGE) {
@@ -99,9 +102,9 @@ public final class Sweep implements Upkeep {
     }
 
     /**
-     * Trims a chunk.
+     * Trims a whole chunk.
      *
-     * @param isWanted asked when it is the chunk's turn
+     * @param isWanted checked again once the chunk is locked
      */
     void trimWhole(ChunkId chunk, BooleanSupplier isWanted, Consumer<PgReply> done) {
         VolumeRecord volume = group.view().volumes().get(chunk.volume());

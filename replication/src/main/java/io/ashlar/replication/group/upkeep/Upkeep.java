@@ -3,23 +3,23 @@ package io.ashlar.replication.group.upkeep;
 import io.ashlar.metadata.state.ControlState;
 
 /**
- * Work of a primary that nobody waits for: it makes entries of the log like any other, and gives
- * way to hosts. Owned by the group's shard, and lives as long as a lead.
+ * A primary's background task. It appends ordinary log entries and yields to host I/O. Lives for
+ * one term. Owned by the group's shard.
  */
 public interface Upkeep {
-    /** The lead serves from now on. */
+    /** Called when the primary starts serving. */
     default void onServing() {}
 
-    /** This node's view has moved on from a former one. */
+    /** Called after this node's view has changed. */
     default void onView(ControlState former) {}
 
     default void onTick(long nowNanos) {}
 
-    /** Whether a tick would find nothing to do. */
+    /** Whether ticks can be skipped. */
     default boolean isAtRest(long nowNanos) {
         return true;
     }
 
-    /** The lead is over. */
+    /** Called when the term ends. */
     default void close() {}
 }

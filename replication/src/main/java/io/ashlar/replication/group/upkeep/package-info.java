@@ -1,6 +1,4 @@
-/**
- * Work of a primary that nobody waits for: comparing, freeing, copying between volumes and pools.
- */
+/** A primary's background tasks: scrub, space reclamation, flattening and pool moves. */
 @NullMarked
 package io.ashlar.replication.group.upkeep;
 
