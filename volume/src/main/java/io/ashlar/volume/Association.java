@@ -13,89 +13,89 @@ public interface Association {
     AssociationId id();
 
     /**
-     * Opens one connection of it.
+     * Opens a connection of this session.
      *
-     * @param proof what can be found out about it
+     * @param proof how to verify that the host has not abandoned the connection
      */
     HostConnection openConnection(ConnectionProof proof);
 
     /**
-     * Aborts one command. {@code done} runs when it can no longer take effect by any path: it was
-     * never admitted, or it is decided. The command's own callback comes first, with its outcome or
-     * with {@link IoError#ABORTED}.
+     * Aborts a command. {@code done} runs once the command can no longer take effect on any path:
+     * it was never admitted, or it has completed. The command's own callback runs first, with its
+     * result or with {@link IoError#ABORTED}.
      *
-     * @param command what {@link HostConnection#submit} returned
+     * @param command the value returned by {@link HostConnection#submit}
      */
     void abort(long command, Runnable done);
 
     /**
-     * The host has aborted a command that was not submitted here, since its data was missing. It
-     * may have sent the same command by another path before: {@code done} runs when nothing that it
-     * sent to the volume by others before this call can take effect any more.
+     * Handles the abort of a command that was never submitted because its data had not arrived. The
+     * host may have sent the same command on another path before, so {@code done} runs only once
+     * nothing that it previously sent to the volume on other paths can take effect.
      */
     void abortUnsubmitted(VolumeId volume, Runnable done);
 
     /**
-     * LOGICAL UNIT RESET, or a reset of the target for one volume: aborts every command of every
-     * association for the volume, on all nodes; other associations hear of it by {@link
-     * AssociationEvent.VolumeReset}. {@code done} runs when none of them can take effect any more.
+     * LOGICAL UNIT RESET, or a target reset for one volume: aborts every association's commands for
+     * the volume, on all nodes. Other associations receive {@link AssociationEvent.VolumeReset}.
+     * {@code done} runs once none of the commands can take effect.
      */
     void reset(VolumeId volume, Reset reset, Runnable done);
 
     /**
-     * CLEAR TASK SET: as {@link #reset}, but nothing else of the volume is reset, and others hear
-     * of it only by their commands, which end with {@link IoError#ABORTED}.
+     * CLEAR TASK SET: like {@link #reset}, but resets no other state. Other associations only see
+     * their commands fail with {@link IoError#ABORTED}.
      */
     void clear(VolumeId volume, Runnable done);
 
     /**
-     * I_T NEXUS RESET: aborts every command of this association, and ends its session reservations
-     * of these volumes. {@code done} runs when nothing that its host sent to them before, by any
-     * path, can take effect any more. The association goes on.
+     * I_T NEXUS RESET: aborts this association's commands, and releases its SPC-2 reservations of
+     * these volumes. {@code done} runs once nothing that the host previously sent to them, on any
+     * path, can take effect. The association stays open.
      */
     void resetNexus(Collection<VolumeId> volumes, Runnable done);
 
     /**
-     * Whether reservations let this association do such a thing, as this node's view has it. For
-     * what does not reach the volume's owner; the owner checks all that does.
+     * Whether the reservations in this node's view allow this kind of access. For commands that do
+     * not reach the volume's owner, which checks all others.
      */
     boolean isPermitted(VolumeId volume, AccessKind kind);
 
     /**
-     * Asks for the volume's reservations, not older than this call.
+     * Reads the volume's reservations, linearizably.
      *
-     * @param done called once; empty if the cluster cannot be asked, or the volume is gone
+     * @param done called once; empty if the cluster is unreachable or the volume was deleted
      */
     void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done);
 
     /**
-     * Looks for what was kept of a volume, which need not be one that the host sees.
+     * Looks up a copy point. The volume need not be mapped to the host.
      *
-     * @param number of {@link CopyPoint}
-     * @param done called once; empty if there never was such a thing, if it was long ago, or if the
-     *     cluster cannot be asked
+     * @param number the {@link CopyPoint}'s number
+     * @param done called once; empty if it never existed, expired long ago, or the cluster is
+     *     unreachable
      */
     void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done);
 
     /**
-     * Asks what hosts have done with the volume, by all nodes.
+     * Collects the volume's I/O totals from all nodes.
      *
-     * @param done called once, within half a second; nodes that do not answer by then are left out
+     * @param done called once, within half a second; nodes that have not replied by then are
+     *     omitted
      */
     void totals(VolumeId volume, Consumer<VolumeTotals> done);
 
     /**
-     * The host wants the volume to be owned by a node: a planned move, without an error for any
-     * host. It is not a command of the host's in the sense of {@link #abort}: it goes on whatever
-     * becomes of the association.
+     * Moves the volume's ownership to a node at the host's request, without errors for any host.
+     * The move is not subject to {@link #abort}, and continues if the association closes.
      *
-     * @param done called once, when that node serves the volume or it is clear why it does not
+     * @param done called once, when that node serves the volume or the move has failed
      */
     void move(VolumeId volume, NodeId target, Consumer<MoveResult> done);
 
     /**
-     * Ends the association: whatever of it is not yet admitted never will be. {@code done} runs
-     * when all is decided.
+     * Closes the association. Its unadmitted commands will never be admitted. {@code done} runs
+     * once the admitted ones have completed.
      */
     void close(Runnable done);
 }

@@ -3,9 +3,12 @@ package io.ashlar.volume;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.Notice;
 
-/** What a front end is told about an association, on the association's shard. */
+/** An event for a front end, delivered on the association's shard. */
 public sealed interface AssociationEvent {
-    /** Another association reset the volume: unit attention 29h/01h to 29h/03h, or its equal. */
+    /**
+     * Another association reset the volume: unit attention 29h/01h to 29h/03h, or the NVMe
+     * equivalent.
+     */
     record VolumeReset(VolumeId volume, Reset reset) implements AssociationEvent {}
 
     /** The volume's path states have changed: unit attention 2Ah/06h, or an ANA change event. */
@@ -20,32 +23,32 @@ public sealed interface AssociationEvent {
     /** The volume's size has changed: unit attention 2Ah/09h, or a namespace attribute event. */
     record CapacityChanged(VolumeId volume) implements AssociationEvent {}
 
-    /** There is little room left for what volumes take: unit attention 38h/07h. */
+    /** Free space is below the warning threshold: unit attention 38h/07h. */
     record RoomScarce() implements AssociationEvent {}
 
-    /** There is more or less room in all: unit attention 2Ah/01h. */
+    /** The total capacity has changed: unit attention 2Ah/01h. */
     record RoomChanged() implements AssociationEvent {}
 
-    /** Whether hosts may choose the volume's owner has changed: unit attention 3Fh/03h. */
+    /** Explicit ALUA was enabled or disabled for the volume: unit attention 3Fh/03h. */
     record OwnerChoiceChanged(VolumeId volume) implements AssociationEvent {}
 
     /**
-     * Another association took away what this one had of the volume's reservations: unit attention
-     * 2Ah/03h, 2Ah/04h or 2Ah/05h, or a reservation notification.
+     * Another association removed this one's registration or reservation: unit attention 2Ah/03h,
+     * 2Ah/04h or 2Ah/05h, or a reservation notification.
      */
     record ReservationsChanged(VolumeId volume, Notice.Kind kind) implements AssociationEvent {}
 
     /**
-     * Another association, or an operator, protected the volume from being written or ended that:
-     * unit attention 2Ah/01h.
+     * Another association or an operator changed the volume's write protection: unit attention
+     * 2Ah/01h.
      */
     record ProtectionChanged(VolumeId volume) implements AssociationEvent {}
 
-    /** What was answered cannot be lost any more, flushed or not: unit attention 2Ah/01h. */
+    /** The volume's write cache setting has changed: unit attention 2Ah/01h. */
     record CachingChanged(VolumeId volume) implements AssociationEvent {}
 
     /**
-     * The association must end, for example because the node lost the cluster or the host was
+     * The association must close, for example because the node lost the cluster or the host was
      * removed.
      */
     record MustClose(String reason) implements AssociationEvent {}

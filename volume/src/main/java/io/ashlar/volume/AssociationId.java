@@ -3,15 +3,14 @@ package io.ashlar.volume;
 import io.ashlar.common.NodeId;
 
 /**
- * An I_T nexus (or NVMe host and controller). A new association with the same id replaces the
- * former one.
+ * An I_T nexus, or an NVMe host and controller. A new association with the same id replaces the old
+ * one.
  *
- * @param host the host by the name with which it has connected: initiator name (IQN) or host NQN,
- *     whatever other names it is known by. All associations of a host fence each other on a change
- *     of path
- * @param initiatorPort the initiator port: for iSCSI {@code name,i,0xISID}, for NVMe {@link
+ * @param host the IQN or host NQN with which the host connected, regardless of its other names. All
+ *     associations of a host fence each other on a path change
+ * @param initiatorPort for iSCSI {@code name,i,0xISID}, for NVMe {@link
  *     io.ashlar.common.reservation.Nexus#controllerPort}
- * @param ingress the node by which it enters
+ * @param ingress the node that the host is connected to
  */
 public record AssociationId(String host, String initiatorPort, NodeId ingress)
         implements Comparable<AssociationId> {

@@ -1,6 +1,6 @@
 package io.ashlar.volume;
 
-/** A stretch of a volume, in bytes; both are multiples of its logical block. */
+/** A byte range of a volume. Offset and length are multiples of its logical block size. */
 public record ByteRange(long offset, long bytes) {
     public long end() {
         return offset + bytes;

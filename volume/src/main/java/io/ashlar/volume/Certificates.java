@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class Certificates {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
 
-    /** Of each kind, for one volume and for all. */
+    /** Maximum certificates of each kind, per volume and in total. */
     private static final int PER_VOLUME_MAX = 16;
 
     private static final int MAX = 1024;
@@ -32,7 +32,7 @@ public final class Certificates {
     private OptionalLong summarizedNanos = OptionalLong.empty();
     private int switchesSinceSummary;
 
-    /** Keeps one, and the log does. */
+    /** Stores and logs a certificate. */
     public synchronized void add(FenceCertificate certificate) {
         switch (certificate) {
             case FenceCertificate.OwnerChange change -> {
@@ -105,7 +105,7 @@ public final class Certificates {
         }
     }
 
-    /** Those of a volume, oldest first: changes of owner, then of ingress. */
+    /** Returns a volume's certificates: owner changes, then ingress switches, each oldest first. */
     public synchronized List<FenceCertificate> of(VolumeId volume) {
         List<FenceCertificate> found = new ArrayList<>();
         changes.stream().filter(c -> c.volume().equals(volume)).forEach(found::add);

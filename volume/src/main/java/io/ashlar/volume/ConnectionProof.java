@@ -4,16 +4,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * How a front end finds out that the host has not abandoned one of its connections
- * (docs/protocol.md, "Changes of path"). Its functions are called on the association's shard.
+ * How a front end verifies that the host has not abandoned a connection (docs/protocol.md, "Changes
+ * of path"). Its functions are called on the association's shard.
  */
 public sealed interface ConnectionProof {
-    /** Sends a ping; what it is given must be run when the answer has arrived. */
+    /** Sends a ping, and runs the given callback when the reply arrives. */
     Consumer<Runnable> ping();
 
     /**
-     * The host answers pings on this very connection (iSCSI: NOP-In with a target transfer tag),
-     * behind everything that it has sent there.
+     * The host answers pings on this same connection, in order with its commands (iSCSI: NOP-In
+     * with a target transfer tag).
      */
     record Pings(Consumer<Runnable> ping) implements ConnectionProof {}
 
@@ -23,8 +23,8 @@ public sealed interface ConnectionProof {
      *
      * @param canPing whether the host answers pings at present. If not, its retry of a refused
      *     write serves as the round trip
-     * @param look reads the socket at once, and tells {@link HostConnection#received} of it even if
-     *     nothing was there: then what comes later is known to have arrived later
+     * @param look reads the socket immediately and calls {@link HostConnection#received} even if it
+     *     was empty, which proves that later bytes arrived later
      */
     record OutOfBand(BooleanSupplier canPing, Consumer<Runnable> ping, Runnable look)
             implements ConnectionProof {}

@@ -6,51 +6,52 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evidence of one fence: who was shut out, who confirmed it, and when. Left by the owner that came
- * to serve. Times are of that node's clock, in nanoseconds; those that the former owner measured
- * are late by the way of one message.
+ * The record of one fence: what was fenced, which groups confirmed it, and when. Written by the new
+ * owner. Times are nanoseconds on that node's clock; those measured by the previous owner are late
+ * by one message delay.
  */
 public sealed interface FenceCertificate {
     VolumeId volume();
 
-    /** The owner's, at the end. */
+    /** The owner's access epoch after the fence. */
     long accessEpoch();
 
-    /** When it was complete. */
+    /** When the fence completed. */
     long nanos();
 
     /** Why a volume changed its owner. */
     enum Cause {
-        /** Somebody asked for it. */
+        /** An operator or a host requested it. */
         REQUESTED,
-        /** Hosts' I/O came by the new owner's node. */
+        /** Most host I/O arrived through the new owner's node. */
         IMPLICIT,
-        /** The former owner was gone. */
+        /** The previous owner failed. */
         FAILOVER,
-        /** A move was given up, by a change that makes it impossible. */
+        /** A move was aborted by raising the access epoch. */
         GIVEN_UP
     }
 
     /**
-     * A placement group has the access epoch, and nothing older is undecided there.
+     * A placement group's confirmation that it has installed the access epoch and has no older
+     * write in flight.
      *
      * @param group its index in the pool
      * @param primary the process that confirmed
-     * @param leadEpoch the group's epoch at which it became primary
-     * @param nanos when the owner heard of it
+     * @param leadEpoch the epoch in which that primary's term began
+     * @param nanos when the owner received the confirmation
      */
     record Confirmation(int group, ProcessId primary, long leadEpoch, long nanos) {}
 
     /**
-     * When things happened; those of the former owner are as late as the new one's if it handed
-     * nothing over.
+     * The times of each step. If the previous owner handed nothing over, its times equal the new
+     * owner's.
      *
-     * @param requested the move began
-     * @param held the former owner admitted nothing more
-     * @param drained what it had admitted was decided, and its fences handed over
-     * @param committed the new owner's view showed it as owner
-     * @param installed every group had confirmed
-     * @param serving the new owner began to admit
+     * @param requested the move started
+     * @param held the previous owner stopped admitting
+     * @param drained its admitted parts had completed, and its fences were handed over
+     * @param committed the new owner's view showed it as the owner
+     * @param installed all groups had confirmed
+     * @param serving the new owner started admitting
      */
     record Times(
             long requested,
@@ -61,16 +62,16 @@ public sealed interface FenceCertificate {
             long serving) {}
 
     /**
-     * A change of owner.
+     * An owner change.
      *
-     * @param former the owner before; null if there was none
-     * @param owner the owner now
-     * @param formerEpoch the access epoch before
-     * @param ticketsTaken whether the former owner's tickets were handed over and taken
-     * @param drained parts that the former owner had admitted when it began to hold
-     * @param held parts that it held when it handed over
-     * @param heldHere parts that waited at the new owner when it began to serve
-     * @param confirmations of the groups, in the order in which they came
+     * @param former the previous owner, or null
+     * @param owner the new owner
+     * @param formerEpoch the previous access epoch
+     * @param ticketsTaken whether the previous owner's tickets were handed over and accepted
+     * @param drained parts in flight at the previous owner when it started to hold
+     * @param held parts that it held at the hand-over
+     * @param heldHere parts queued at the new owner when it started serving
+     * @param confirmations the groups' confirmations, in arrival order
      */
     record OwnerChange(
             VolumeId volume,
@@ -95,19 +96,19 @@ public sealed interface FenceCertificate {
             return times.serving;
         }
 
-        /** How long nobody admitted anything, as far as that is known. */
+        /** Returns how long no owner admitted commands, as far as known. */
         public long pauseNanos() {
             return times.serving - times.held;
         }
     }
 
     /**
-     * A host's commands come by another ingress.
+     * A host has switched to another ingress.
      *
-     * @param former the ingress before
-     * @param ingress the ingress now
-     * @param mark tickets up to this tick of the owner are refused if they come by any other
-     * @param drained parts by other ingresses that had to be decided first
+     * @param former the previous ingress
+     * @param ingress the new ingress
+     * @param mark tickets up to this owner tick are rejected from any other ingress
+     * @param drained parts from other ingresses that had to complete first
      * @param waitedNanos how long the first command waited for them
      */
     record IngressSwitch(

@@ -4,18 +4,17 @@ import io.ashlar.common.VolumeId;
 import java.util.function.Consumer;
 
 /**
- * One transport connection of an association. It knows how old the bytes can be that arrive by it
- * (docs/protocol.md, "Tickets"). All methods are called on the association's shard, and callbacks
- * come there.
+ * One transport connection of an association. It bounds the age of the bytes that arrive on it
+ * (docs/protocol.md, "Tickets"). All methods and callbacks run on the association's shard.
  */
 public interface HostConnection {
     /**
-     * Tells that bytes were read from the socket. Call it for every read, before the commands in
-     * those bytes are stamped.
+     * Reports a socket read. Must be called for every read, before the commands in those bytes are
+     * stamped.
      *
-     * @param bytes how many, 0 or more
-     * @param queueEmpty whether the read emptied the socket's receive queue (it returned less than
-     *     was asked for)
+     * @param bytes the number of bytes read, possibly 0
+     * @param queueEmpty whether the read emptied the receive queue, by returning less than
+     *     requested
      */
     void received(int bytes, boolean queueEmpty);
 
@@ -25,41 +24,41 @@ public interface HostConnection {
      */
     long stamp();
 
-    /** This instant, for {@link #awaited}. */
+    /** Returns the current time, for {@link #awaited}. */
     long nanos();
 
-    /** Tells since when a command had waited for what its host writes, all of which is here now. */
+    /** Records how long a write waited for its data, once all of it has arrived. */
     void awaited(VolumeId volume, long sinceNanos);
 
     /**
      * Submits a command.
      *
-     * @param stamp what {@link #stamp} said when the command's header was decoded
+     * @param stamp the value of {@link #stamp} when the command's header was decoded
      * @param done called once, on the association's shard, never from inside this call
      * @return the command's number in this association, for {@link Association#abort}
      */
     long submit(IoRequest request, long stamp, Consumer<IoResult> done);
 
     /**
-     * The host has shown that it got the answer of a command: over iSCSI, its ExpStatSN is past the
-     * status. What counts is the answer to a {@link IoRequest.CompareAndWrite} that was done: until
-     * then, its repetition by another association is answered as it was (ADR 9).
+     * Reports that the host has received a command's response; for iSCSI, its ExpStatSN is past the
+     * status. This matters for a successful {@link IoRequest.CompareAndWrite}: until then, a retry
+     * on another association gets the original result (ADR 9).
      *
-     * @param command what {@link #submit} returned
+     * @param command the value returned by {@link #submit}
      */
     void delivered(long command);
 
     /**
-     * The connection is gone. Its commands are aborted; those that were admitted may still take
-     * effect until then.
+     * Reports that the connection has closed, and aborts its commands. Admitted ones may still take
+     * effect until the abort completes.
      */
     void closed();
 
     /**
-     * The same where the association goes on by others.
+     * Like {@link #closed()}, for an association that continues on other connections.
      *
-     * @param done called on the association's shard when no command of the connection can take
-     *     effect any more
+     * @param done called on the association's shard once no command of the connection can take
+     *     effect
      */
     void closed(Runnable done);
 }

@@ -1,6 +1,6 @@
 package io.ashlar.volume;
 
-/** How hosts reach volumes. */
+/** A host access protocol. */
 public enum HostProtocol {
     ISCSI,
     NVME

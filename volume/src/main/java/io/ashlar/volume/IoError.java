@@ -1,12 +1,12 @@
 package io.ashlar.volume;
 
-/** Why an I/O did not happen. Each front end maps these in one place to its protocol's status. */
+/** Why an I/O failed. Each front end maps these to its protocol's status in one place. */
 public enum IoError {
-    /** Offset and length reach past the volume's end. */
+    /** The range extends past the end of the volume. */
     OUT_OF_RANGE,
-    /** The volume is not there, or not mapped to this host. */
+    /** The volume does not exist, or is not mapped to this host. */
     NO_SUCH_VOLUME,
-    /** No intact copy is left. */
+    /** No intact replica is left. */
     UNRECOVERED_READ,
     /** Data could not be stored. */
     WRITE_FAULT,
@@ -14,32 +14,34 @@ public enum IoError {
     OUT_OF_SPACE,
     /** The volume is write-protected. */
     READ_ONLY,
-    /** A reservation of another host. */
+    /** Another host's reservation forbids the command. */
     RESERVATION_CONFLICT,
-    /** A reservation is to be released as another type than it has. */
+    /** A release names a different type than the reservation has. */
     INVALID_RELEASE,
-    /** A change of reservations that makes no sense as they are. */
+    /** The reservation change is invalid in the current state. */
     INVALID_RESERVATION,
-    /** A reservation is to be moved, and there is none. */
+    /** There is no reservation to move. */
     NOT_RESERVED,
     /** Too many registrations. */
     NO_REGISTRATION_ROOM,
-    /** Too many copies have begun lately; data can be read and written instead. */
+    /**
+     * Too many copy points were created recently. The host can fall back to reading and writing.
+     */
     NO_COPY_ROOM,
-    /** What a copy is to be made of is kept no longer. */
+    /** The copy's source has expired. */
     COPY_POINT_OVER,
     /**
-     * An older access epoch, session epoch, ticket or path. The command has not taken effect
-     * through this attempt, or its outcome is unknown; the initiator decides whether to repeat it.
-     * Never resubmitted for the host.
+     * The command has a stale access epoch, session epoch, ticket or path. This attempt had no
+     * effect, or its outcome is unknown; the initiator decides whether to retry. It is never
+     * resubmitted on the host's behalf.
      */
     FENCED,
-    /** This node has lost touch with the cluster. */
+    /** This node cannot reach the cluster. */
     UNREACHABLE,
-    /** Too much in flight. */
+    /** Too many commands or bytes are in flight. */
     OVERLOADED,
-    /** The command was aborted; its initiator has been, or will be, told so. */
+    /** The command was aborted. Its initiator has been, or will be, notified. */
     ABORTED,
-    /** A bug, or an error that has no better name. */
+    /** A bug, or an otherwise unclassified error. */
     INTERNAL
 }

@@ -1,9 +1,9 @@
 package io.ashlar.volume;
 
-/** What a command does, as far as statistics tell commands apart. */
+/** The class of a command, for statistics. */
 public enum IoKind {
     READ,
-    /** Whatever brings data. */
+    /** Any command that carries data. */
     WRITE,
     /** Flushes, trims and changes of reservations. */
     OTHER

@@ -4,22 +4,22 @@ import io.ashlar.common.Payload;
 
 /** The outcome of an {@link IoRequest}. */
 public sealed interface IoResult {
-    /** It is done. {@code data} is what a read asked for, else empty. */
+    /** Success. {@code data} is the result of a read, and otherwise empty. */
     record Done(Payload data) implements IoResult {}
 
     /**
-     * A {@link IoRequest.CompareAndWrite} found something else, and wrote nothing.
+     * A {@link IoRequest.CompareAndWrite} found different contents, and wrote nothing.
      *
-     * @param offset of the first byte that differs, from where the comparison began
+     * @param offset the first differing byte, relative to the start of the comparison
      */
     record Miscompared(int offset) implements IoResult {}
 
     /** The outcome of a {@link IoRequest.TakeCopyPoint}. */
     record Kept(CopyPoint point) implements IoResult {}
 
-    /** It is not, or nobody knows: see {@link IoError}. */
+    /** Failure, or an unknown outcome: see {@link IoError}. */
     record Failed(IoError error) implements IoResult {}
 
-    /** Done, without data. */
+    /** Success without data. */
     IoResult DONE = new Done(Payload.EMPTY);
 }

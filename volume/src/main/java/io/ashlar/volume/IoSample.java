@@ -7,28 +7,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a volume's owner has done for hosts up to a moment, or between two.
+ * A volume's I/O statistics at its owner, cumulative or for an interval.
  *
- * @param queueDepth parts of commands at the owner at the end: waiting, or on their way to the
- *     groups
- * @param byKind what was done; all kinds are there
+ * @param queueDepth the parts queued or in flight at the owner at the end
+ * @param byKind the completed commands, for every kind
  */
 public record IoSample(int queueDepth, Map<IoKind, Done> byKind) {
-    /** Nothing. */
+    /** The empty sample. */
     public static final IoSample NONE = none();
 
     /**
-     * Commands of one kind that were done. A command is counted, and timed, by its first part;
-     * there are more only if it goes beyond a stretch of 1 MiB.
+     * The completed commands of one kind. A command is counted and timed by its first part; it has
+     * more parts only if it crosses a 1 MiB boundary.
      *
-     * @param bytes of their data
-     * @param nanos from when they came to the owner until their answers left, all together
-     * @param buckets how many took how long: {@link LatencyBuckets}; empty ones are left out
+     * @param bytes their total data
+     * @param nanos their total latency at the owner
+     * @param buckets the latency histogram ({@link LatencyBuckets}), without empty buckets
      */
     public record Done(long bytes, long nanos, SortedMap<Integer, Long> buckets) {
         static final Done NOTHING = new Done(0, 0, Collections.emptySortedMap());
 
-        /** How many commands. */
+        /** Returns the number of commands. */
         public long operations() {
             long sum = 0;
             for (long count : buckets.values()) {
@@ -38,8 +37,8 @@ public record IoSample(int queueDepth, Map<IoKind, Done> byKind) {
         }
 
         /**
-         * The time within which a share of the commands was done, in nanoseconds, as exactly as
-         * {@link LatencyBuckets} are; 0 if there was none.
+         * Returns a latency quantile in nanoseconds, with the precision of {@link LatencyBuckets},
+         * or 0 if there were no commands.
          *
          * @param share above 0, at most 1
          */
@@ -55,7 +54,6 @@ public record IoSample(int queueDepth, Map<IoKind, Done> byKind) {
             return 0;
         }
 
-        /** Both together. */
         public Done plus(Done other) {
             return combined(other, 1);
         }
@@ -68,17 +66,15 @@ public record IoSample(int queueDepth, Map<IoKind, Done> byKind) {
         }
     }
 
-    /** What was done of a kind. */
     public Done of(IoKind kind) {
         return byKind.getOrDefault(kind, Done.NOTHING);
     }
 
-    /** What was done since an earlier moment of the same process. */
+    /** Returns the difference from an earlier sample of the same process. */
     public IoSample since(IoSample earlier) {
         return new IoSample(queueDepth, combined(earlier, -1));
     }
 
-    /** Both together. */
     public IoSample plus(IoSample other) {
         return new IoSample(queueDepth + other.queueDepth, combined(other, 1));
     }

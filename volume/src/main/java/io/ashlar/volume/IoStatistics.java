@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * What this process has done as owner of one volume, since it was started. Written by the volume
- * shard alone, so that counting is an addition without a lock or a fence; read by any thread, which
- * may see one command's figures in part.
+ * This process's I/O counters as the owner of one volume, since it started. Only the volume shard
+ * writes them, so no lock or fence is needed. Any thread may read them, and may see a command
+ * partially counted.
  */
 public final class IoStatistics {
-    /** Of each kind: the buckets, then these three. */
+    /** Layout for each kind: the buckets, then these three. */
     private static final int BYTES = LatencyBuckets.COUNT;
 
     private static final int NANOS = BYTES + 1;
@@ -26,32 +26,32 @@ public final class IoStatistics {
 
     private final AtomicLongArray sums = new AtomicLongArray(IDLE_SINCE + 1);
 
-    /** A command was done; its first part took so long. */
+    /** Counts a completed command, with the latency of its first part. */
     public void onCommand(IoKind kind, long nanos) {
         int base = kind.ordinal() * STRIDE;
         add(base + LatencyBuckets.of(nanos), 1);
         add(base + NANOS, nanos);
     }
 
-    /** Data of a command was read or written. */
+    /** Counts bytes read or written. */
     public void onData(IoKind kind, int bytes) {
         add(kind.ordinal() * STRIDE + BYTES, bytes);
     }
 
-    /** Data could not be read, or written, since no copy was intact. */
+    /** Counts a read or write that failed because no replica was intact. */
     public void onError(IoKind kind) {
         add(kind.ordinal() * STRIDE + ERRORS, 1);
     }
 
-    /** So many parts of commands are here now. */
+    /** Records the current number of parts at the owner. */
     public void onDepth(int parts) {
         sums.setOpaque(DEPTH, parts);
     }
 
     /**
-     * From now on there is nothing to do for the volume, or there is, or another process owns it.
+     * Records the start or end of an idle period. Losing ownership ends it too.
      *
-     * @param nanos of the process's clock, never 0
+     * @param nanos the process's clock, never 0
      */
     public void onIdle(boolean isIdle, long nanos) {
         long since = sums.getPlain(IDLE_SINCE);
@@ -62,7 +62,7 @@ public final class IoStatistics {
     }
 
     /**
-     * All up to now, in sums. For the thread that writes.
+     * Returns the cumulative totals. Only for the writing thread.
      *
      * @param nanos as in {@link #onIdle}
      */
@@ -83,7 +83,7 @@ public final class IoStatistics {
         sums.setOpaque(index, sums.getPlain(index) + more);
     }
 
-    /** All up to now. */
+    /** Returns the cumulative sample. */
     public IoSample sample() {
         Map<IoKind, IoSample.Done> byKind = new EnumMap<>(IoKind.class);
         for (IoKind kind : KINDS) {

@@ -3,12 +3,12 @@ package io.ashlar.volume;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Times in buckets of microseconds: eight to each doubling, so that a bucket's middle is within 7 %
- * of all that is in it. The last one holds all from a minute on. (HdrHistogram counts the same way,
- * but at its least precision takes ten times the memory of these 1.5 KiB, and more at each count.)
+ * Logarithmic latency buckets in microseconds, eight per doubling, so that a bucket's midpoint is
+ * within 7 % of its values. The last bucket holds everything from one minute up. HdrHistogram uses
+ * the same scheme, but even at its lowest precision needs ten times these 1.5 KiB, and costs more
+ * per sample.
  */
 public final class LatencyBuckets {
-    /** How many there are. */
     public static final int COUNT = 192;
 
     private static final int SUB_BITS = 3;
@@ -16,7 +16,7 @@ public final class LatencyBuckets {
 
     private LatencyBuckets() {}
 
-    /** The bucket of a time. */
+    /** Returns the bucket for a latency. */
     public static int of(long nanos) {
         long micros = Math.max(0, nanos) / 1_000;
         if (micros < SUB) {
@@ -26,7 +26,7 @@ public final class LatencyBuckets {
         return (int) Math.min(COUNT - 1, (long) SUB * shift + (micros >>> shift));
     }
 
-    /** From where on times are in this bucket, in nanoseconds. */
+    /** Returns a bucket's lower bound, in nanoseconds. */
     public static long floorNanos(int bucket) {
         if (bucket < SUB) {
             return TimeUnit.MICROSECONDS.toNanos(bucket);
@@ -35,7 +35,7 @@ public final class LatencyBuckets {
         return TimeUnit.MICROSECONDS.toNanos((long) (SUB + bucket % SUB) << shift);
     }
 
-    /** What stands for the times in a bucket, in nanoseconds. */
+    /** Returns a bucket's midpoint, in nanoseconds. */
     public static long middleNanos(int bucket) {
         return (floorNanos(bucket) + floorNanos(bucket + 1)) / 2;
     }

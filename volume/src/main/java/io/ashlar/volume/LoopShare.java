@@ -3,17 +3,18 @@ package io.ashlar.volume;
 import io.ashlar.common.VolumeId;
 
 /**
- * Which volumes one of a node's loops serves: those whose ids leave its number as the remainder.
- * What a loop numbers leaves the same remainder, so that answers find it.
+ * The volumes that one of a node's loops serves: those whose id modulo the loop count is its
+ * number. The request ids that a loop generates have the same remainder, so that replies are routed
+ * back to it.
  *
- * @param number of the loop, from 0 on
- * @param count of the loops
+ * @param number the loop's index, from 0
+ * @param count the number of loops
  */
 public record LoopShare(int number, int count) {
-    /** That of a node with one loop. */
+    /** The share of a node's only loop. */
     public static final LoopShare WHOLE = new LoopShare(0, 1);
 
-    /** Whether this loop does what a node does once. */
+    /** Whether this loop runs the node-wide tasks. */
     public boolean isFirst() {
         return number == 0;
     }
@@ -23,7 +24,7 @@ public record LoopShare(int number, int count) {
         return of(volume.value(), count) == number;
     }
 
-    /** The loop of a volume's id, or of a number that a loop gave. */
+    /** Returns the loop for a volume id or a request id. */
     public static int of(long id, int count) {
         return Math.floorMod(id, count);
     }

@@ -3,10 +3,9 @@ package io.ashlar.volume;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Data of commands in progress over all sessions of a node, whatever their protocol, in bytes. Each
- * session may hold half as much as is left, so however many ask for all of it, there is room for
- * one that comes later: the dynamic thresholds with which switches share a buffer among their
- * ports. Safe for any thread.
+ * Limits the bytes of in-flight command data across all of a node's sessions, for both protocols.
+ * Each session may hold half as much as remains free, so there is always space for a new one.
+ * Switches share a buffer among their ports with the same dynamic thresholds. Thread-safe.
  */
 public final class MemoryBudget {
     private final long bytesMax;
@@ -16,12 +15,12 @@ public final class MemoryBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** What one session holds: nothing yet. */
+    /** Creates an empty share for a session. */
     public Share share() {
         return new Share();
     }
 
-    /** Bytes taken now. */
+    /** Returns the bytes in use. */
     public long used() {
         return used.get();
     }
@@ -32,7 +31,10 @@ public final class MemoryBudget {
 
         private Share() {}
 
-        /** A session that holds nothing may take all that is left: one command can always run. */
+        /**
+         * A session that holds nothing may take all remaining space, so that one command can always
+         * run.
+         */
         public boolean tryTake(long bytes) {
             if (bytes == 0) {
                 return true;
@@ -47,7 +49,7 @@ public final class MemoryBudget {
             return false;
         }
 
-        /** For data that has arrived unasked, whether or not there is room for it. */
+        /** Accounts for unsolicited data that has already arrived, even beyond the budget. */
         public void take(long bytes) {
             held += bytes;
             used.addAndGet(bytes);

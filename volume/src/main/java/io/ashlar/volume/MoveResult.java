@@ -1,41 +1,41 @@
 package io.ashlar.volume;
 
 /**
- * What became of a request to move a volume.
+ * The result of a request to move a volume.
  *
- * @param accessEpoch the volume's, as far as whoever answers knows it
- * @param detail for people, may be empty
+ * @param accessEpoch the volume's access epoch, as known to the responder
+ * @param detail human-readable; may be empty
  */
 public record MoveResult(Code code, long accessEpoch, String detail) {
-    /** What became of it. The codes travel between nodes. */
+    /** The outcome. The numbers are part of the wire format. */
     public enum Code {
         /** The node owns the volume, and serves it. */
         MOVED(1),
-        /** It did before. */
+        /** The node already owned the volume. */
         ALREADY_OWNER(2),
-        /** Another move of the volume is under way. */
+        /** Another move of the volume is in progress. */
         IN_PROGRESS(3),
-        /** The owner does not serve the volume yet, or not any more. */
+        /** The owner is not serving the volume yet, or no longer. */
         NOT_SERVING(4),
-        /** The volume is gone. */
+        /** The volume was deleted. */
         NO_SUCH_VOLUME(5),
         /** There is no such node. */
         NO_SUCH_NODE(6),
-        /** The node takes no volumes. */
+        /** The node is not accepting volumes. */
         NOT_ACTIVE(7),
-        /** The node is not heard. */
+        /** The node is unreachable. */
         SILENT(8),
-        /** The node did not say in time that it would take the volume, or that it has the state. */
+        /** The node did not accept the offer, or confirm the hand-over, in time. */
         NOT_READY(9),
-        /** What was admitted was not decided in time; the owner went on. */
+        /** The admitted commands did not complete in time, so the owner resumed. */
         NOT_DRAINED(10),
         /** The control plane refused the move. */
         REJECTED(11),
-        /** It was given up, and cannot happen any more. */
+        /** The move was aborted, and can no longer take effect. */
         GIVEN_UP(12),
         /** Another owner took the volume meanwhile. */
         OVERTAKEN(13),
-        /** Nobody answered in time. */
+        /** The request timed out. */
         UNKNOWN(14);
 
         private final int number;

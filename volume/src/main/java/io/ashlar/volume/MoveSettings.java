@@ -4,20 +4,20 @@ import io.ashlar.common.Check;
 import java.time.Duration;
 
 /**
- * Times and limits of planned moves of a volume's owner.
+ * Timeouts and thresholds for planned owner moves.
  *
- * @param offerMax longest wait for the new owner's word that it would take the volume; nothing is
- *     held meanwhile
- * @param drainMax longest wait until what was admitted is decided; then the move is given up
- * @param holdMax longest that commands are held; then they go back to their hosts as BUSY
- * @param requestMax longest that somebody who asks for a move waits for its outcome
- * @param isImplicit whether volumes follow their hosts' I/O by themselves
- * @param slice I/O is looked at in slices of this length
- * @param slices in so many slices in a row one other node must have the clear majority
- * @param commandsMin slices with fewer commands favour nobody
- * @param majorityPercent of commands and of bytes; above 50
- * @param dwellMin least time at one owner before a volume moves by itself
- * @param dwellMax the same for volumes whose I/O keeps going to and fro
+ * @param offerMax how long to wait for the target to accept the offer; nothing is held meanwhile
+ * @param drainMax how long to wait for admitted parts to complete before aborting the move
+ * @param holdMax how long commands are held before they are returned to their hosts as BUSY
+ * @param requestMax how long a requester waits for the outcome
+ * @param isImplicit whether ownership automatically follows host I/O
+ * @param slice the length of one sampling interval
+ * @param slices the number of consecutive intervals in which one other node must have the majority
+ * @param commandsMin intervals with fewer commands favour no node
+ * @param majorityPercent the required share of commands and of bytes; above 50
+ * @param dwellMin the minimum time at one owner before an automatic move
+ * @param dwellMax the limit to which that time grows for a volume whose I/O alternates between
+ *     nodes
  */
 public record MoveSettings(
         Duration offerMax,
@@ -57,7 +57,7 @@ public record MoveSettings(
                 dwellMax);
     }
 
-    /** What a node of the reference size uses. */
+    /** Returns the defaults, for a node of the reference size. */
     public static MoveSettings defaults() {
         return new MoveSettings(
                 Duration.ofMillis(500),

@@ -3,7 +3,7 @@ package io.ashlar.volume;
 import io.ashlar.common.Check;
 import io.ashlar.common.NodeId;
 
-/** Reads addresses as nodes register them. */
+/** Parses the addresses that nodes register. */
 final class Portals {
     private Portals() {}
 

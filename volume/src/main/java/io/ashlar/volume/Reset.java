@@ -1,14 +1,14 @@
 package io.ashlar.volume;
 
 /**
- * Why all commands of everybody for a volume end, and its session reservations with them. What is
- * done is the same; what others are told differs (SAM-5 section 5.14.2).
+ * The cause of a reset, which aborts all commands for a volume and releases its SPC-2 reservation.
+ * The causes differ only in the unit attention that other hosts get (SAM-5 section 5.14.2).
  */
 public enum Reset {
     /** LOGICAL UNIT RESET. */
     LOGICAL_UNIT,
-    /** TARGET WARM RESET: a hard reset of all that the asking host sees. */
+    /** TARGET WARM RESET: a hard reset of all volumes mapped to the requesting host. */
     TARGET,
-    /** TARGET COLD RESET: the same, as if power had been lost. */
+    /** TARGET COLD RESET: a hard reset that is reported as a power-on. */
     POWER_ON
 }

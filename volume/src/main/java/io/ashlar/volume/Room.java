@@ -1,11 +1,11 @@
 package io.ashlar.volume;
 
 /**
- * How much room there is for what volumes take. An estimate: percentages are of the fullest device,
- * since volumes lie on all.
+ * An estimate of the space available to volumes. Percentages refer to the fullest device, since
+ * volumes are striped over all devices.
  *
- * @param bytes that volumes of one pool take at most, if no others were there; copies do not count
- * @param freePercent how much of it is left; 0 if writes may be refused for want of it
- * @param scarcePercent hosts are warned when no more than this is left
+ * @param bytes the usable capacity of one pool after replication, if it were the only pool
+ * @param freePercent the free share; 0 if writes may be rejected for lack of space
+ * @param scarcePercent hosts are warned at or below this free share
  */
 public record Room(long bytes, int freePercent, int scarcePercent) {}

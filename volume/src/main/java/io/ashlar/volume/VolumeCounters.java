@@ -8,21 +8,24 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a node's volumes did since it started; for metrics. Safe for use by any thread. */
+/** A node's volume metrics since it started. Thread-safe. */
 public final class VolumeCounters {
-    /** Why an owner refuses what it is sent. */
+    /** Why an owner rejects a part. */
     public enum Refusal {
-        /** The ticket is not newer than what the host did by another path, or than a reset. */
+        /** The ticket is not newer than the host's activity on another path, or than a reset. */
         TICKET,
         /** The ticket is older than the age bound. */
         AGE,
-        /** It was meant for, or admitted by, an owner that is none any more. */
+        /** The part was addressed to, or admitted by, a deposed owner. */
         EPOCH,
-        /** It came by another path than the last, and its host gave it up and answered no ping. */
+        /**
+         * The part arrived on a different path than the last one, and its host abandoned that path
+         * without answering a ping.
+         */
         UNPROVEN
     }
 
-    /** What hosts' reads and writes waited for here, before and beside the placement groups. */
+    /** Time that host reads and writes spent in the stages outside the placement groups. */
     public final StageTimes stages = new StageTimes();
 
     /** Parts of commands that were admitted. */
@@ -31,16 +34,16 @@ public final class VolumeCounters {
     /** Parts that were held by the owner during a planned move. */
     public final LongAdder held = new LongAdder();
 
-    /** Parts that this node as ingress sent on to a new owner. */
+    /** Parts that this node, as ingress, forwarded to a new owner. */
     public final LongAdder forwarded = new LongAdder();
 
     /** Changes of a host's ingress. */
     public final LongAdder ingressSwitches = new LongAdder();
 
-    /** Volumes that came to be served here. */
+    /** Volumes that this node started to serve. */
     public final LongAdder changes = new LongAdder();
 
-    /** Moves from here that were made, and that came to nothing. */
+    /** Moves away from this node that succeeded, and that failed. */
     public final LongAdder moved = new LongAdder();
 
     public final LongAdder notMoved = new LongAdder();
@@ -66,7 +69,7 @@ public final class VolumeCounters {
         refusedByVolume.computeIfAbsent(volume, _ -> new LongAdder()).increment();
     }
 
-    /** A volume is gone. */
+    /** Drops the counters of a deleted volume. */
     public void forget(VolumeId volume) {
         refusedByVolume.remove(volume);
     }
@@ -76,7 +79,7 @@ public final class VolumeCounters {
         return refusals;
     }
 
-    /** Refused parts of each volume of which there were any. */
+    /** Returns the refused parts per volume, omitting volumes with none. */
     public SortedMap<VolumeId, Long> refusedByVolume() {
         SortedMap<VolumeId, Long> sums = new TreeMap<>();
         refusedByVolume.forEach((volume, sum) -> sums.put(volume, sum.sum()));

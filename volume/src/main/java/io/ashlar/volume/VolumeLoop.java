@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What one loop of a node does for its volumes: as their owner, and as the ingress to those of
- * others. Nothing passes between the volumes of two loops but messages, as between two nodes.
+ * One event loop's owner and ingress. Loops share no volume state, and communicate only by
+ * messages, as nodes do.
  *
- * @param shard the loop, which owns all of it
+ * @param shard the loop, which owns all of this state
  */
 record VolumeLoop(
         Shard shard,

@@ -70,13 +70,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in serving volumes: owner of some, ingress to all (docs/protocol.md, "Rules of
- * volumes"). It has no threads of its own: each volume is served by one of the loops that it is
- * given ({@link VolumeLoop}), and what a node does once by the first. Front ends are entered by
- * their own.
+ * A node's volume service: the owner of some volumes, and an ingress for all (docs/protocol.md,
+ * "Rules of volumes"). It has no threads of its own. Each volume is served by one of the given
+ * loops ({@link VolumeLoop}), and node-wide tasks run on the first. Front ends are called on their
+ * own shards.
  *
- * <p>Order of use: construct, which registers its messages; start the transport; then {@link
- * #start}.
+ * <p>Startup order: construct, which registers the message families; start the transport; then call
+ * {@link #start}.
  */
 public final class VolumeNode {
     private static final Logger LOG = LoggerFactory.getLogger(VolumeNode.class);
@@ -85,7 +85,7 @@ public final class VolumeNode {
     private final Clock clock;
     private final RandomSource random;
 
-    /** The first of the loops. */
+    /** The first loop. */
     private final Shard shard;
 
     private final List<VolumeLoop> loops = new ArrayList<>();
@@ -112,19 +112,20 @@ public final class VolumeNode {
     private volatile boolean hasCaughtUp;
     private volatile boolean isStopped;
 
-    /** One of each loop, added by the loop. */
+    /** Cancels each loop's view watch. Added by that loop. */
     private final List<Runnable> watches = new CopyOnWriteArrayList<>();
 
     /**
-     * @param self this process; what stands in its registration
-     * @param random jitter of timers
-     * @param nonces keys of what is kept for copies
+     * @param self this process, as registered
+     * @param random for timer jitter
+     * @param nonces generates the keys of copy points
      * @param shards the loops that serve volumes; at least one
      * @param transport not started yet
-     * @param groups of the whole cluster
-     * @param keys what opens the secrets of hosts, and seals those behind tokens
-     * @param isDeaf whether this node hears too few to judge others, or to count as alive
-     * @param links between which nodes links are broken
+     * @param groups access to the groups of the whole cluster
+     * @param keys the cluster keys, which encrypt host secrets and copy point keys
+     * @param isDeaf whether this node is isolated, and so must neither detect failures nor count as
+     *     live
+     * @param links the broken links between nodes
      * @param freePercent see {@link Room#freePercent}
      */
     public VolumeNode(
@@ -159,9 +160,9 @@ public final class VolumeNode {
     }
 
     /**
-     * The same with some of the rules switched off: for the simulation's mutants.
+     * For the simulation's mutants, which switch rules off.
      *
-     * @param rules {@link FenceRules#ALL} in every product
+     * @param rules always {@link FenceRules#ALL} in production
      */
     public VolumeNode(
             ProcessId self,
@@ -246,17 +247,15 @@ public final class VolumeNode {
         transport.register(Lane.LIVENESS, new LivenessFamily());
     }
 
-    /** What front ends use; safe for use by any thread, ready after {@link #start}. */
+    /** Returns the interface for front ends. Thread-safe, and ready after {@link #start}. */
     public VolumeService service() {
         return service;
     }
 
-    /** Moves, and what they left; safe for use by any thread. */
     public VolumeMoves moves() {
         return moves;
     }
 
-    /** Changes of layers; safe for use by any thread. */
     public VolumeSnapshots snapshots() {
         return snapshots;
     }
@@ -269,7 +268,7 @@ public final class VolumeNode {
         };
     }
 
-    /** Begins to watch the view, to send tickets and to serve. Call it once, from any thread. */
+    /** Starts watching the view, sending tickets and serving. Called once, from any thread. */
     public void start() {
         for (VolumeLoop loop : loops) {
             int number = loop.share().number();
@@ -284,7 +283,7 @@ public final class VolumeNode {
         });
     }
 
-    /** Ends timers and the watches; for an orderly shutdown. Call it from any thread. */
+    /** Stops the timers and watches, for a graceful shutdown. May be called from any thread. */
     public void stop() {
         for (VolumeLoop loop : loops) {
             loop.shard()
@@ -309,7 +308,7 @@ public final class VolumeNode {
                 });
     }
 
-    /** On the loop of that number. */
+    /** Runs on the given loop. */
     private void onView(int loop, ControlState view) {
         if (isStopped) {
             return;
@@ -357,7 +356,7 @@ public final class VolumeNode {
         }
     }
 
-    /** Gives a message to the loop that it is for. Call it from any thread. */
+    /** Routes a message to its loop. Thread-safe. */
     private void dispatch(ProcessId from, PeerMessage message) {
         switch (message) {
             case ToOwner toOwner -> dispatch(toOwner.volume().value(), from, toOwner);
@@ -397,7 +396,7 @@ public final class VolumeNode {
         return loops.get(LoopShare.of(volume.value(), loops.size()));
     }
 
-    /** Messages of this module, to this node and others. */
+    /** Sends this module's messages, to this node or others. */
     private final class LocalPost implements Post {
         @Override
         public ProcessId self() {
@@ -639,7 +638,7 @@ public final class VolumeNode {
                 Shard associationShard,
                 Consumer<Association> done) {
             Check.argument(
-                    id.ingress().equals(self.node()), "%s does not enter by %s", id, self.node());
+                    id.ingress().equals(self.node()), "%s is not connected to %s", id, self.node());
             shard.execute(() -> ingresses.associate(id, listener, associationShard, done));
         }
     }

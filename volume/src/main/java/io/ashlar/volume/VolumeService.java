@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Everything that a front end may ask of the volumes on this node. Safe for use by any thread. */
+/** The interface through which front ends use this node's volumes. Thread-safe. */
 public interface VolumeService {
     /**
      * Whether this node's replicated view has reached a read index that was taken after its start.
@@ -20,42 +20,40 @@ public interface VolumeService {
      */
     boolean isReady();
 
-    /** Identity of the cluster; one cluster is one array. */
+    /** Returns the cluster's identity. Hosts see one cluster as one array. */
     UUID clusterId();
 
-    /** This node. */
     NodeId localNode();
 
-    /** How much room there is for a volume and those beside it. */
+    /** Returns the space available in a volume's pool. */
     Room room(VolumeId volume);
 
     /**
-     * Where each node serves hosts with that protocol, this one included, in order of node ids, and
-     * a node's portals in its configured order. Nodes that do not serve it are not there.
+     * Returns the portals of all nodes that serve this protocol, including this one, ordered by
+     * node id and then in each node's configured order.
      */
     List<Portal> portals(HostProtocol protocol);
 
     /**
-     * What the host may see, by LUN. The default mapping of a volume that any host may attach
-     * counts.
+     * Returns the volumes mapped to a host, by LUN, including those that any host may attach.
      *
      * @param host initiator name, or NQN
      */
     SortedMap<Integer, VolumeInfo> volumes(String host);
 
     /**
-     * What the host must prove itself with before it may log in, to discover or to use volumes.
-     * Empty if nothing is asked of it, which holds for hosts that are not known, too. {@link
-     * ChapSecrets#UNREADABLE} if this node has no key for them: then it cannot log in here. {@link
-     * ChapSecrets#MISSING} if it has only NVMe keys.
+     * Returns the CHAP secrets that a host needs for discovery and normal logins. Empty if it needs
+     * none, which includes unknown hosts. {@link ChapSecrets#UNREADABLE} if this node cannot
+     * decrypt them, in which case the host cannot log in here. {@link ChapSecrets#MISSING} if it
+     * has only NVMe keys.
      *
      * @param host initiator name, or NQN
      */
     Optional<ChapSecrets> chap(String host);
 
     /**
-     * What the host must authenticate with over NVMe; {@link NvmeKeys#UNREADABLE} if this node
-     * cannot decrypt it. A host without keys cannot connect if it has a {@link #chap} secret.
+     * Returns a host's NVMe authentication keys, or {@link NvmeKeys#UNREADABLE} if this node cannot
+     * decrypt it. A host without keys cannot connect if it has a {@link #chap} secret.
      */
     NvmeKeys nvmeKeys(String nqn);
 
@@ -69,10 +67,10 @@ public interface VolumeService {
     SortedMap<NodeId, PathState> paths(VolumeId volume);
 
     /**
-     * Begins an association. If one with the same id is alive, it is fenced first.
+     * Opens an association. An existing one with the same id is fenced first.
      *
-     * @param shard where listener and callbacks are called
-     * @param done called once, on {@code shard}, when nothing of a replaced association can take
+     * @param shard where the listener and callbacks run
+     * @param done called once, on {@code shard}, when no command of a replaced association can take
      *     effect any more
      */
     void associate(

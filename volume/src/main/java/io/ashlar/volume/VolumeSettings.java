@@ -5,31 +5,31 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 /**
- * Times and limits of a {@link VolumeNode}. All must be positive.
+ * The timeouts and limits of a {@link VolumeNode}. All must be positive.
  *
- * @param ticketInterval how often an owner numbers a new ticket
- * @param heartbeatInterval how often a node sends its newest ticket, which is its sign of life
- * @param ageMax the age bound (docs/protocol.md, "Tickets"): a command older than this is refused
- *     when it would be issued. Well below the hosts' command timeouts
- * @param ownerSilenceMax an owner that was not heard for this long loses its volumes
- * @param pathSilenceMax a node that was not heard for this long is no path
- * @param answerHoldMax longest that a refusal is held back while no fresh ticket is there
- * @param pingAnswerMax longest that a refusal is held back for the host's sign of life
- * @param busyRetry pause before a request is repeated that a placement group could not take
- * @param receiveBufferBytes most that a host connection's socket holds unread, by now: an
- *     administrator may raise it at any time. Called by any thread, often
- * @param nodeBytesMax data of commands in flight by this node, likewise per host and per volume
- * @param hostBytesMax see {@code nodeBytesMax}
- * @param volumeBytesMax see {@code nodeBytesMax}
- * @param nodeCommandsMax commands in flight by this node as ingress
- * @param commandPartsMax parts of one command in flight at a time
- * @param ownedBytesMax data of parts at this node as owner, of all volumes, waiting or in flight
- * @param ownedPartsMax parts of one volume at its owner, waiting or in flight
- * @param waitingPartsMax parts of one connection that wait for its sign of life
- * @param hostsMax hosts of one volume that its owner remembers
- * @param installsMax placement groups of one volume that are fenced at a time
- * @param roomScarcePercent hosts are warned when no more than this is left of the fullest device
- * @param moves planned moves
+ * @param ticketInterval how often an owner issues a new ticket
+ * @param heartbeatInterval how often a node sends its newest ticket, which is also its heartbeat
+ * @param ageMax the age bound (docs/protocol.md, "Tickets"): an older command is rejected instead
+ *     of issued. Well below hosts' command timeouts
+ * @param ownerSilenceMax an owner that is unreachable for this long loses its volumes
+ * @param pathSilenceMax a node that is unreachable for this long is reported as an unavailable path
+ * @param answerHoldMax how long a rejection is delayed while waiting for a fresh ticket
+ * @param pingAnswerMax how long a rejection is delayed while waiting for the host's ping reply
+ * @param busyRetry the delay before retrying a request that a group could not accept
+ * @param receiveBufferBytes the current maximum receive buffer of a host connection, which an
+ *     administrator may raise at any time. Called frequently, from any thread
+ * @param nodeBytesMax maximum in-flight command data through this node
+ * @param hostBytesMax the same limit per host
+ * @param volumeBytesMax the same limit per volume
+ * @param nodeCommandsMax maximum in-flight commands through this node as ingress
+ * @param commandPartsMax maximum in-flight parts per command
+ * @param ownedBytesMax maximum queued or in-flight data at this node as owner, over all volumes
+ * @param ownedPartsMax maximum queued or in-flight parts per volume at its owner
+ * @param waitingPartsMax maximum parts per connection that wait for a ping reply
+ * @param hostsMax maximum hosts per volume that its owner tracks
+ * @param installsMax maximum groups per volume that are fenced concurrently
+ * @param roomScarcePercent hosts are warned when the fullest device has at most this share free
+ * @param moves the settings for planned moves
  */
 public record VolumeSettings(
         Duration ticketInterval,
@@ -55,7 +55,7 @@ public record VolumeSettings(
         MoveSettings moves) {
     private static final long MIB = 1024 * 1024;
 
-    /** Where no socket is; a node asks its kernel. */
+    /** The default without real sockets. A node queries its kernel. */
     private static final int RECEIVE_BUFFER_BYTES = (int) (6 * MIB);
 
     public VolumeSettings {
@@ -82,7 +82,7 @@ public record VolumeSettings(
                 "limits are positive");
     }
 
-    /** What a node of the reference size uses. */
+    /** Returns the defaults, for a node of the reference size. */
     public static VolumeSettings defaults() {
         return new VolumeSettings(
                 Duration.ofSeconds(1),
@@ -108,9 +108,7 @@ public record VolumeSettings(
                 MoveSettings.defaults());
     }
 
-    /**
-     * The same, with each limit of data in memory lowered to {@code bytesMax} where it is above.
-     */
+    /** Returns a copy with every memory limit capped at {@code bytesMax}. */
     public VolumeSettings withBytesMax(long bytesMax) {
         return new VolumeSettings(
                 ticketInterval,
@@ -136,7 +134,6 @@ public record VolumeSettings(
                 moves);
     }
 
-    /** The same where sockets hold so much. */
     public VolumeSettings withReceiveBuffer(IntSupplier bytes) {
         return new VolumeSettings(
                 ticketInterval,
@@ -162,7 +159,6 @@ public record VolumeSettings(
                 moves);
     }
 
-    /** The same with another mark at which hosts are warned. */
     public VolumeSettings withRoomScarce(int percent) {
         return new VolumeSettings(
                 ticketInterval,

@@ -10,23 +10,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What changes the layers of volumes, for the administration: hosts' commands are held for a
- * moment, and none of them fails. Safe for use by any thread.
+ * Changes volumes' layers, for the admin API. Host commands are briefly held, and none fails.
+ * Thread-safe.
  */
 public interface VolumeSnapshots {
     /**
-     * Takes snapshots, or rolls back, while the volumes' owners hold, all at one point in time: a
-     * snapshot has everything that was acknowledged before this call, and nothing that was sent
-     * after its answer; and if it has a write to one of the volumes, it has every write to any that
-     * was acknowledged before that one was sent.
+     * Takes snapshots or rolls back while the volumes' owners hold, at a single point in time. A
+     * snapshot contains every write acknowledged before this call, and none sent after it
+     * completes. If it contains a write to one volume, it also contains every write to any of the
+     * volumes that was acknowledged before that one was sent.
      *
-     * <p>Hosts that use a volume that is rolled back must have let go of it.
+     * <p>Hosts must have stopped using a volume that is rolled back.
      *
-     * @param volumes each once
-     * @param command makes the change, conditional on the access epochs at which the owners hold;
-     *     called on a thread of this node's, once for each attempt
-     * @param done called once, on {@code executor}. If the outcome is unknown, look for the
-     *     snapshot
+     * @param volumes distinct volumes
+     * @param command builds the Raft command, conditional on the access epochs at which the owners
+     *     hold; called on one of this node's threads, once per attempt
+     * @param done called once, on {@code executor}. After an unknown outcome, check whether the
+     *     snapshot exists
      */
     void change(
             List<VolumeId> volumes,

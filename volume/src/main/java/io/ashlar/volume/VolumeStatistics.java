@@ -7,23 +7,23 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * What this process has done for hosts as owner, by volume, since it was started; also for volumes
- * that another node owns by now, so that the sums of all nodes never fall. Safe for use by any
- * thread.
+ * This process's I/O statistics as owner, by volume, since it started. Volumes that have moved away
+ * are kept, so that the sum over all nodes never decreases. Thread-safe.
  */
 public final class VolumeStatistics {
     private final ConcurrentSkipListMap<VolumeId, IoStatistics> byVolume =
             new ConcurrentSkipListMap<>();
 
-    /** Where a volume's owner counts. */
+    /** Returns the counters for a volume's owner to update. */
     public IoStatistics of(VolumeId volume) {
         return byVolume.computeIfAbsent(volume, _ -> new IoStatistics());
     }
 
     /**
-     * What was counted of a volume, if it was ever owned here. Call it where owners count.
+     * Returns a volume's totals, which are zero if it was never owned here. Must be called on its
+     * owner's loop.
      *
-     * @param nanos of the process's clock
+     * @param nanos the process's clock
      */
     public VolumeTotals totals(VolumeId volume, long nanos) {
         IoStatistics statistics = byVolume.get(volume);
@@ -31,9 +31,9 @@ public final class VolumeStatistics {
     }
 
     /**
-     * All up to now.
+     * Returns the cumulative samples.
      *
-     * @param volumes those that there are; the others are forgotten
+     * @param volumes the existing volumes; the statistics of others are dropped
      */
     public SortedMap<VolumeId, IoSample> sample(Set<VolumeId> volumes) {
         byVolume.keySet().retainAll(volumes);

@@ -1,23 +1,21 @@
 package io.ashlar.volume;
 
 /**
- * What hosts have done with a volume by all nodes, as its owners have counted it since their
- * processes were started.
+ * A volume's I/O totals over all nodes, as counted by its owners since their processes started.
  *
- * @param reads commands that read
- * @param writes commands that brought data
- * @param idleNanos how long its owners had nothing to do for it
+ * @param reads read commands
+ * @param writes commands that carried data
+ * @param idleNanos how long the volume was idle at its owners
  */
 public record VolumeTotals(Work reads, Work writes, long idleNanos) {
-    /** Nothing. */
     public static final VolumeTotals NONE = new VolumeTotals(Work.NONE, Work.NONE, 0);
 
     /**
-     * Commands of one kind that were done.
+     * The completed commands of one kind.
      *
-     * @param bytes of their data
-     * @param nanos that they took, all together
-     * @param errors parts of others that could not be done, since no copy was intact
+     * @param bytes their total data
+     * @param nanos their total latency
+     * @param errors parts that failed because no replica was intact
      */
     public record Work(long commands, long bytes, long nanos, long errors) {
         static final Work NONE = new Work(0, 0, 0, 0);
@@ -35,7 +33,6 @@ public record VolumeTotals(Work reads, Work writes, long idleNanos) {
         }
     }
 
-    /** Both together. */
     public VolumeTotals plus(VolumeTotals other) {
         return new VolumeTotals(
                 reads.plus(other.reads), writes.plus(other.writes), idleNanos + other.idleNanos);

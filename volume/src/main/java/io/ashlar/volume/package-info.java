@@ -1,6 +1,6 @@
 /**
- * What a front end sees: block devices with access state, fenced and forwarded to their owners.
- * Front ends use the types of this package only.
+ * The front ends' interface to volumes: block devices with path state, whose commands are fenced
+ * and forwarded to their owners. Front ends use only this package and {@code transport}.
  */
 @NullMarked
 package io.ashlar.volume;

@@ -35,12 +35,12 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** An association on its own shard. */
+/** The side of an association that runs on the front end's shard. */
 final class AssociationPort implements Association {
-    /** So many connections may an association open in its life, as a power of two. */
+    /** Log2 of the number of connections that an association may open in its lifetime. */
     private static final int CONNECTION_BITS = 20;
 
-    /** A settling that was refused is tried again after this; nothing waits for it. */
+    /** The retry delay for a rejected settle request. No command waits for it. */
     private static final long SETTLE_AGAIN_NANOS = 1_000_000_000L;
 
     /** No command has this number. */
@@ -52,12 +52,12 @@ final class AssociationPort implements Association {
     private final AssociationId id;
     private final long number;
 
-    /** For each ingress. */
+    /** One per ingress. */
     private final List<AssociationState> states = new ArrayList<>();
 
     private final List<ConnectionPort> connections = new ArrayList<>();
 
-    /** Submitted and not answered. */
+    /** Outstanding commands. */
     private final SortedMap<Long, PendingCommand> pending = new TreeMap<>();
 
     private final Comparisons comparisons;
@@ -86,26 +86,26 @@ final class AssociationPort implements Association {
         return shard;
     }
 
-    /** As this ingress knows the association. */
+    /** Returns the association's state in the given ingress. */
     AssociationState state(Ingress ingress) {
         return states.get(ingress.context().share().number());
     }
 
-    /** Has something done by the ingress of a volume. */
+    /** Runs a request on the ingress of a volume. */
     void ofOne(VolumeId volume, BiConsumer<Ingress, AssociationState> request) {
         Ingress ingress = ingresses.of(volume);
         ingress.context().shard().execute(() -> request.accept(ingress, state(ingress)));
     }
 
-    /** What each ingress is asked; it runs {@code done} when it has done that. */
+    /** A request to each ingress, which runs {@code done} on completion. */
     interface Request {
         void ask(Ingress ingress, AssociationState association, Runnable done);
     }
 
     /**
-     * Has something done by all ingresses.
+     * Runs a request on all ingresses.
      *
-     * @param done run on this shard when all have done it
+     * @param done runs on this shard when all have completed it
      */
     void ofAll(Request request, Runnable done) {
         int[] open = {states.size()};
@@ -129,7 +129,7 @@ final class AssociationPort implements Association {
         return ++commandCount;
     }
 
-    /** Unique in this process. */
+    /** Returns a connection number that is unique in this process. */
     private long nextConnection() {
         return (number << CONNECTION_BITS) | ++connectionCount;
     }
@@ -159,8 +159,8 @@ final class AssociationPort implements Association {
     }
 
     /**
-     * Has a mark removed whose command's answer the host has; again and again, since a connection
-     * may be fenced, an owner move, and a reset abort it. Ends with this association.
+     * Clears the compare mark of a command whose response the host has received. Retries until the
+     * association closes, since a fenced connection, an owner move or a reset can fail the request.
      */
     void settle(IoRequest.Settle settle) {
         assert shard.isCurrent();
@@ -191,8 +191,8 @@ final class AssociationPort implements Association {
     }
 
     /**
-     * Some task of this shard that is not a read. What is noted here is older than the next read,
-     * so that an idle connection's stamp does not age more than it must.
+     * Samples the tickets between socket reads. The sample predates the next read, which keeps an
+     * idle connection's stamp as fresh as possible.
      */
     void onPause() {
         for (ConnectionPort connection : connections) {
@@ -327,7 +327,7 @@ final class AssociationPort implements Association {
         return new LegacyReservation(context.post().self(), number);
     }
 
-    /** The request, with what only this side of it knows. */
+    /** Adds this association's identity to an SPC-2 reservation request. */
     IoRequest filledIn(IoRequest request) {
         if (!(request instanceof IoRequest.ChangeReservations(var volume, var change))) {
             return request;

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** An association as one loop's ingress knows it. */
+/** An association's state in one loop's ingress. */
 final class AssociationState {
     final AssociationId id;
     final long number;
@@ -35,7 +35,7 @@ final class AssociationState {
         this.port = port;
     }
 
-    /** Tells the front end something, unless it was told to go. */
+    /** Sends an event to the front end, unless the association is closing. */
     void tell(AssociationEvent event) {
         if (!isClosing) {
             shard.execute(() -> listener.accept(event));

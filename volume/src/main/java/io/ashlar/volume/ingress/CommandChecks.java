@@ -7,11 +7,11 @@ import io.ashlar.volume.IoRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What can be said of a command by itself. */
+/** Stateless validation of commands. */
 final class CommandChecks {
     private CommandChecks() {}
 
-    /** Null if it is in order. */
+    /** Returns the error, or null if the command is valid. */
     static @Nullable IoError check(IoRequest request, VolumeRecord volume) {
         return switch (request) {
             case IoRequest.Read read -> check(read.offset(), read.length(), true, volume);
@@ -22,7 +22,7 @@ final class CommandChecks {
             case IoRequest.CompareAndWrite compare ->
                     compare.data().length() != volume.logicalBlockBytes()
                                     || compare.compared().length() != compare.data().length()
-                            ? IoError.INTERNAL // the front end is to see to that
+                            ? IoError.INTERNAL // the front end must have checked this
                             : check(compare.offset(), compare.data().length(), true, volume);
             case IoRequest.Settle settle ->
                     check(settle.offset(), settle.mark().length(), false, volume);
@@ -68,7 +68,7 @@ final class CommandChecks {
         if (offset % block != 0
                 || length % block != 0
                 || (isData && length > IoRequest.TRANSFER_BYTES_MAX)) {
-            return IoError.INTERNAL; // a front end's mistake: it knows these limits
+            return IoError.INTERNAL; // a front end bug: it knows these limits
         }
         return null;
     }

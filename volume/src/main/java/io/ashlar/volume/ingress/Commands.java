@@ -24,14 +24,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on their way to owners and back. Owned by the volume shard.
+ * Forwards commands to their owners and collects the replies. Owned by the volume shard.
  *
- * <p>A command is answered only when each of its parts is: done or refused by the owner, or settled
- * by a control request after a stream broke or the owner changed. So nothing of an answered command
- * is left anywhere, and an abort of its repetition means what it says.
+ * <p>A command completes only when all of its parts have: executed or rejected by the owner, or
+ * settled by a control request after a broken stream or an owner change. So no part of a completed
+ * command remains anywhere, and aborting its retry is sufficient.
  */
 final class Commands {
-    /** A part at an owner. */
+    /** A part that was sent to an owner. */
     private static final class SentPart {
         final long number;
         final PendingCommand command;
@@ -41,7 +41,7 @@ final class Commands {
         final long accessEpoch;
         boolean isSettling;
 
-        /** When its owner was first seen to have moved the volume away; 0 if it was not. */
+        /** When its owner was first seen to have handed the volume over, or 0. */
         long movedNanos;
 
         SentPart(
@@ -59,7 +59,9 @@ final class Commands {
         }
     }
 
-    /** A part that no owner has, until the view shows the one that is to decide about it. */
+    /**
+     * A part that its owner returned during a move, waiting for the view to show the next owner.
+     */
     private record MovedPart(PendingCommand command, int index, Action action, long accessEpoch) {}
 
     private final IngressContext context;
@@ -70,14 +72,14 @@ final class Commands {
     private final CopyPoints copyPoints;
     private final CopyReads copyReads;
 
-    /** Runs something when the hosts of this node know all that they were to be told until now. */
+    /** Runs a task once this node's hosts have received all events issued so far. */
     private final Consumer<Runnable> whenTold;
 
     private final SortedMap<Long, SentPart> sent = new TreeMap<>();
 
     private final List<MovedPart> moved = new ArrayList<>();
 
-    /** Refused, and held back until repeating makes sense. */
+    /** Rejected commands, delayed until a retry can succeed. */
     private final List<PendingCommand> held = new ArrayList<>();
 
     Commands(
@@ -144,7 +146,7 @@ final class Commands {
         }
     }
 
-    /** What it writes is read first; its stamp is as old as the command, as of any write. */
+    /** Reads a copy's source, then writes it. The write keeps the command's original stamp. */
     private void readCopy(PendingCommand command, IoRequest.WriteCopy copy, VolumeRecord volume) {
         copyReads.read(
                 copy,
@@ -199,14 +201,14 @@ final class Commands {
             if (command.inFlight > 0) {
                 return;
             }
-            isDone = false; // it could not be sent
+            isDone = false; // the flush could not be sent
         }
         if (isDone || (command.error != null && !command.isEnding)) {
             conclude(command);
         }
     }
 
-    /** Whether what it wrote is to be on stable storage when it is answered, and may not be yet. */
+    /** Whether the command is a FUA write that still needs a flush. */
     private boolean mustForce(PendingCommand command) {
         VolumeRecord volume = context.metadata().state().volumes().get(command.volume());
         return command.request instanceof IoRequest.Write write
@@ -254,7 +256,7 @@ final class Commands {
 
     private Stamp stamp(ProcessId issuer, long stamp, PendingCommand command) {
         long tick = context.tickets().tick(issuer, stamp);
-        // A late command that changes no data does no harm, and is not worth a refusal.
+        // A late command that changes no data is harmless, and is not rejected.
         boolean needsRoundTrip =
                 command.answersPings
                         || (command.writeRange != null && context.rules().has(Rule.ROUND_TRIP));
@@ -262,7 +264,10 @@ final class Commands {
         return new Stamp(issuer, tick, proven, command.answersPings);
     }
 
-    /** The ticket of the owner before, if that one handed the volume over, and it may be needed. */
+    /**
+     * Returns the previous owner's ticket, if that owner handed the volume over and the ticket may
+     * be needed.
+     */
     private @Nullable Stamp former(VolumeRecord volume, long stamp, PendingCommand command) {
         ProcessId former = volume.former();
         if (former == null || !volume.isHandedOver()) {
@@ -275,7 +280,7 @@ final class Commands {
         return isPast ? null : stamp(former, stamp, command);
     }
 
-    /** The first error counts, but none hides one after which the host may repeat. */
+    /** Records the first error. */
     private static void fail(PendingCommand command, IoError error) {
         if (command.error == null) {
             command.error = error;
@@ -324,18 +329,18 @@ final class Commands {
     }
 
     /**
-     * The owner to which it was sent has not admitted it and never will: it was moving the volume
-     * away. The part goes on to the next owner, with the stamp that its command came with. That is
-     * forwarding, not a repetition for the host (docs/protocol.md, "No repetition for hosts"):
-     * there is one copy of it, nobody has decided about it, and what would have made it too old at
-     * the one owner makes it so at the other. A command that ends meanwhile is not sent on.
+     * Handles a part that its owner returned unadmitted, because the volume was moving. The part is
+     * forwarded to the next owner with its original stamp. This is not a retry on the host's behalf
+     * (docs/protocol.md, "No retries for hosts"): only one instance exists, no owner has executed
+     * it, and the same age checks apply at the next owner. A command that is aborted meanwhile is
+     * not forwarded.
      */
     void onMoved(ProcessId from, ToIngress.PartMoved answer) {
         SentPart part = sent.get(answer.part());
         if (part != null && answer.accessEpoch() <= part.accessEpoch) {
             part = take(from, answer.incarnation(), answer.part());
             if (part != null) {
-                onRefused(part, answer.accessEpoch()); // its view is older than this one
+                onRefused(part, answer.accessEpoch()); // the owner's view is older than ours
             }
             return;
         }
@@ -361,7 +366,7 @@ final class Commands {
             }
             command.inFlight--;
             if (command.isEnding) {
-                fail(command, IoError.ABORTED); // it was not done, and will not be
+                fail(command, IoError.ABORTED); // never executed, and never will be
             } else if (command.error == null) {
                 context.counters().forwarded.increment();
                 boolean keepsStamp = context.rules().has(Rule.FORWARD_STAMP);
@@ -387,9 +392,9 @@ final class Commands {
         return part;
     }
 
-    // ---- streams and owners that change
+    // ---- stream and owner changes
 
-    /** What was sent to this process, or its answers, may be lost. */
+    /** Settles the parts sent to a peer, since they or their replies may be lost. */
     void onStreamLost(ProcessId peer) {
         settle(part -> part.owner.equals(peer));
     }
@@ -400,7 +405,7 @@ final class Commands {
         releaseHeld();
     }
 
-    /** Called often: an owner that moved a volume may have died before it answered for all. */
+    /** Called frequently, since a previous owner may crash before returning all parts. */
     void onTimer() {
         settleDeposed(context.metadata().state());
         releaseHeld();
@@ -415,7 +420,7 @@ final class Commands {
             if (volume == null) {
                 return true;
             }
-            // One that moved the volume away answers for each part; it has not died by that.
+            // An owner that handed the volume over is still up, and replies to each part.
             boolean isMoved =
                     volume.isHandedOver()
                             && part.owner.equals(volume.former())
@@ -429,7 +434,7 @@ final class Commands {
         });
     }
 
-    /** Makes sure that these parts are decided, then takes them as refused. */
+    /** Waits until these parts can no longer take effect, then treats them as rejected. */
     private void settle(Predicate<SentPart> isLost) {
         SortedMap<VolumeId, List<SentPart>> byVolume = new TreeMap<>();
         for (SentPart part : sent.values()) {
@@ -457,7 +462,7 @@ final class Commands {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
     private void conclude(PendingCommand command) {
         if (command.isConcluded) {
@@ -490,7 +495,7 @@ final class Commands {
         }
     }
 
-    /** The volume's owner has said whether what is kept already will do. */
+    /** Handles the owner's reply on whether an existing copy point can be reused. */
     private void onLooked(PendingCommand command, IoRequest.TakeCopyPoint take) {
         Payload found = command.results.firstEntry().getValue().data();
         if (found.length() == 0) {
@@ -545,8 +550,8 @@ final class Commands {
     }
 
     /**
-     * A refusal goes to the host only when its repetition can succeed: an initiator's retries are
-     * few. What changes anything is never repeated for the host.
+     * Delays a rejection until the host's retry can succeed, since initiators retry only a few
+     * times. A command that changes data is never retried on the host's behalf.
      */
     private void hold(PendingCommand command) {
         command.heldUntilNanos =
@@ -585,9 +590,9 @@ final class Commands {
     }
 
     /**
-     * Sends a refused read again, once, with the tickets of now. It changes nothing, so that it
-     * does no harm if the host has given it up; and firmware that boots from a volume, by a path
-     * that was not the last in use, takes BUSY for a broken disk.
+     * Retries a rejected read once, with current tickets. This is harmless even if the host has
+     * abandoned it. Boot firmware that reads over a different path than the last one treats BUSY as
+     * a disk failure.
      */
     private void repeat(PendingCommand command, VolumeRecord volume) {
         command.isRepeated = true;
@@ -615,7 +620,7 @@ final class Commands {
         }
     }
 
-    /** Answers a command that a control request has ended. */
+    /** Completes a command that a control request has aborted. */
     void end(PendingCommand command) {
         command.isEnding = true;
         sent.values().removeIf(part -> part.command == command);

@@ -13,29 +13,29 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an association knows of its COMPARE AND WRITE commands: which may be repetitions, and which
- * have answers that their host has not confirmed (ADR 9). Owned by the association's shard.
+ * An association's COMPARE AND WRITE state: which commands may be retries, and which responses the
+ * host has not confirmed (ADR 9). Owned by the association's shard.
  *
- * <p>A host repeats a command when it has no answer, or one that says nothing of the outcome. As
- * long as neither happens, two commands of one association are two commands. Afterwards this
- * association is another origin.
+ * <p>A host retries a command if it gets no response, or one with an unknown outcome. Until either
+ * happens, two commands of one association are distinct. Afterwards, the association counts as a
+ * new origin.
  *
- * <p>An answer that the host has is known here before anybody else can know it. Until its mark is
- * settled, each command for the same place says that it is no repetition of that one.
+ * <p>The ingress is the first to learn that the host has received a response. Until that command's
+ * mark is settled, each later command for the same block declares that it is not a retry of it.
  */
 final class Comparisons {
-    /** Most answers that a host may leave unconfirmed; the oldest then stay marked. */
+    /** Maximum unconfirmed responses. Beyond this, the oldest marks are never settled. */
     private static final int UNCONFIRMED_MAX = 256;
 
-    /** Most marks that wait for their settling; the oldest then stay. */
+    /** Maximum marks waiting to be settled. Beyond this, the oldest are never settled. */
     private static final int UNSETTLED_MAX = 256;
 
     /**
-     * What goes with a COMPARE AND WRITE.
+     * The metadata sent with a COMPARE AND WRITE.
      *
-     * @param mark of this command, at no place yet
-     * @param answered earlier ones for the same place whose answers the host had, and whose marks
-     *     may still be there; the newest {@value CompareMark#ANSWERED_MAX}
+     * @param mark this command's mark, without an offset yet
+     * @param answered the newest {@value CompareMark#ANSWERED_MAX} earlier commands for the same
+     *     block whose responses the host has received, and whose marks may still exist
      */
     record Comparison(CompareMark mark, List<CompareMark.Command> answered) {}
 
@@ -52,7 +52,7 @@ final class Comparisons {
         this.association = association;
     }
 
-    /** What a new command leaves, and what is known when it comes. */
+    /** Builds the metadata for a new command. */
     Comparison comparison(IoRequest.CompareAndWrite request, long command) {
         CompareMark mark =
                 CompareMark.of(host, request.compared(), request.data(), origin(), command);
@@ -66,7 +66,7 @@ final class Comparisons {
         return new Comparison(mark, answered);
     }
 
-    /** Different for every process, association and number of failures. */
+    /** Returns a value that differs for every process, association and failure count. */
     private long origin() {
         byte[] name =
                 (ingress.node() + "/" + ingress.incarnation() + "/" + association + "/" + failures)
@@ -74,7 +74,7 @@ final class Comparisons {
         return CompareMark.of(host, Payload.of(name), Payload.zeros(512), 0, 0).operandsHigh();
     }
 
-    /** A command has its outcome. */
+    /** Records a command's result. */
     void onAnswered(PendingCommand command, IoResult result) {
         Comparison comparison = command.comparison;
         if (comparison == null || !(command.request instanceof IoRequest.CompareAndWrite compare)) {
@@ -95,12 +95,12 @@ final class Comparisons {
         }
     }
 
-    /** A host gave a command up, perhaps after it was done. */
+    /** Records that the host aborted a command, which may already have executed. */
     void onAborted() {
         failures++;
     }
 
-    /** What is to be told, now that the host has the answer of a command. */
+    /** Returns the settle request for a command whose response the host has received, or null. */
     IoRequest.@Nullable Settle onDelivered(long command) {
         IoRequest.Settle settle = unconfirmed.remove(command);
         if (settle != null) {
@@ -113,9 +113,9 @@ final class Comparisons {
     }
 
     /**
-     * A settling was answered.
+     * Handles the result of a settle request.
      *
-     * @return whether it is to be tried again
+     * @return whether to retry it
      */
     boolean isUnsettled(IoRequest.Settle settle, IoResult result) {
         boolean isOver =

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One host connection on its association's shard: knows how old its bytes can be, and pings the
- * host.
+ * The side of a host connection that runs on the association's shard. It bounds the age of received
+ * bytes, and pings the host.
  */
 final class ConnectionPort implements HostConnection {
     private static final int[] NO_CHECKSUMS = {};
@@ -30,7 +30,7 @@ final class ConnectionPort implements HostConnection {
     private final ReceiveMarks marks;
     private final RefusedWrites refused = new RefusedWrites();
 
-    /** For each ingress. */
+    /** One per ingress. */
     private final List<ConnectionState> states = new ArrayList<>();
 
     private List<Runnable> waiters = new ArrayList<>();
@@ -44,7 +44,7 @@ final class ConnectionPort implements HostConnection {
         this.association = association;
         this.shard = association.shard();
         this.proof = proof;
-        // The host sends its first command after the answer to its login, so after this moment.
+        // The host sends its first command after the login response, and so after this moment.
         RoundTrip login = RoundTrip.startingNow(context);
         this.marks = new ReceiveMarks(context.settings().receiveBufferBytes(), login.arrival());
         for (Ingress ingress : ingresses.all()) {
@@ -52,7 +52,7 @@ final class ConnectionPort implements HostConnection {
         }
     }
 
-    /** As this ingress knows the connection. */
+    /** Returns the connection's state in the given ingress. */
     ConnectionState state(Ingress ingress) {
         return states.get(ingress.context().share().number());
     }
@@ -89,7 +89,7 @@ final class ConnectionPort implements HostConnection {
         if (request instanceof IoRequest.Write write) {
             Payload data = write.data();
             checksums = PartPlan.knownChecksums(write.offset(), data);
-            // What goes on in this process need not be summed again.
+            // Attach the checksums, so that this process does not compute them again.
             var known = new PieceSums(data.offset(), data.length(), write.offset(), checksums);
             request =
                     new IoRequest.Write(
@@ -165,7 +165,7 @@ final class ConnectionPort implements HostConnection {
     @Override
     public void closed(Runnable done) {
         assert shard.isCurrent();
-        // answers may be lost with it, and their commands come again by another one
+        // responses may be lost with the connection, and their commands retried on another
         association.comparisons().onAborted();
         close(done);
     }
@@ -177,20 +177,20 @@ final class ConnectionPort implements HostConnection {
                 (ingress, _, done) -> ingress.closeConnection(state(ingress), done), decided);
     }
 
-    /** Takes nothing more. */
+    /** Stops accepting commands. */
     void end() {
         isClosed = true;
         runWaiters(waiters);
     }
 
-    /** A moment between two reads. */
+    /** Samples the tickets between two socket reads. */
     void onPause() {
         marks.onPause(context.tickets().arrivals());
     }
 
     /**
-     * Returns a command to the host, for a retry. First lets what arrives from now on use the
-     * tickets that are here now, as far as that can be proven.
+     * Returns a command to the host for a retry. First refreshes the connection's stamp as far as
+     * can be proven, so that the retry can use the current tickets.
      */
     void refuse(PendingCommand command) {
         assert shard.isCurrent();
@@ -202,7 +202,7 @@ final class ConnectionPort implements HostConnection {
                     onPause();
                     outOfBand.look().run();
                 }
-                // After the look: what that has read was sent before the refusal.
+                // After the socket read: any bytes that it found were sent before the rejection.
                 if (command.writeRange != null && !command.answersPings) {
                     refused.add(
                             command.writeRange, command.checksums, RoundTrip.startingNow(context));
@@ -212,7 +212,7 @@ final class ConnectionPort implements HostConnection {
         }
     }
 
-    /** Pings the host. Then runs {@code then}, also if the host does not answer for too long. */
+    /** Pings the host, and runs {@code then} on the reply or on a timeout. */
     void ping(Runnable then) {
         assert shard.isCurrent();
         if (isClosed) {
@@ -229,7 +229,8 @@ final class ConnectionPort implements HostConnection {
         isPinging = true;
         List<Runnable> asking = waiters;
         waiters = new ArrayList<>();
-        // Noted before the ping leaves: whoever answers was alive after this.
+        // Taken before the ping is sent: a reply proves that the host had the connection after this
+        // moment.
         RoundTrip sent = RoundTrip.startingNow(context);
         Shard.Cancellable timeout =
                 shard.schedule(
@@ -253,10 +254,10 @@ final class ConnectionPort implements HostConnection {
         }
     }
 
-    /** Answered, or given up; an answer may still come, and then counts. */
+    /** Called on the reply or the timeout. A late reply still counts. */
     private void onPingOver(List<Runnable> asking) {
         if (asking.isEmpty()) {
-            return; // was over before
+            return; // already timed out
         }
         isPinging = false;
         runWaiters(asking);

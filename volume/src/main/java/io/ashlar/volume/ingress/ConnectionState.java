@@ -4,7 +4,7 @@ import io.ashlar.common.VolumeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A host connection as one loop's ingress knows it. */
+/** A host connection's state in one loop's ingress. */
 final class ConnectionState {
     final AssociationState association;
     final long number;
@@ -15,7 +15,7 @@ final class ConnectionState {
     /** The newest round trip that the host has completed. */
     RoundTrip proven;
 
-    /** Volumes whose owners await a ping, with the arrival number from which one will do. */
+    /** Volumes whose owners await a ping reply, with the earliest arrival number that qualifies. */
     final SortedMap<VolumeId, Long> pingsAwaited = new TreeMap<>();
 
     ConnectionState(

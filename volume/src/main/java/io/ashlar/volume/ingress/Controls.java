@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests to owners that something be dropped or decided. Each is asked of whoever owns the volume
- * until an owner that serves says that it is done: what earlier owners had is decided by then
- * (docs/protocol.md, "Access epochs"). Owned by the volume shard.
+ * Control requests, which make an owner drop or complete commands. Each is resent to the volume's
+ * current owner until a serving owner confirms it; by then, the commands of earlier owners have
+ * completed (docs/protocol.md, "Access epochs"). Owned by the volume shard.
  */
 final class Controls {
     private static final Logger LOG = LoggerFactory.getLogger(Controls.class);
 
-    /** A host expects the answer to an abort within this. */
+    /** Hosts expect an abort to complete within this time. */
     private static final long LATE_NANOS = 1_000_000_000L;
 
     private static final class Call {
@@ -33,7 +33,7 @@ final class Controls {
         final long nanos;
         @Nullable ProcessId sentTo;
 
-        /** The log says why it takes so long. */
+        /** Whether the delay has been logged. */
         boolean isExplained;
 
         Call(ToOwner.Control message, Runnable done, long nanos) {
@@ -51,7 +51,7 @@ final class Controls {
     }
 
     /**
-     * @param done when an owner that serves has confirmed it, or the volume is gone; not from
+     * @param done runs when a serving owner has confirmed, or the volume was deleted; never from
      *     inside this call
      */
     void ask(
@@ -104,11 +104,11 @@ final class Controls {
             calls.remove(answer.id());
             call.done.run();
         } else {
-            call.sentTo = null; // asked again a little later, of whoever owns it then
+            call.sentTo = null; // resent shortly, to the owner at that time
         }
     }
 
-    /** What was sent to this process, or its answer, may be lost. */
+    /** Marks the requests to a peer for resending, since they or their replies may be lost. */
     void onStreamLost(ProcessId peer) {
         for (Call call : calls.values()) {
             if (peer.equals(call.sentTo)) {
@@ -117,7 +117,7 @@ final class Controls {
         }
     }
 
-    /** Asks again what needs it: the owner changed, said no, or the stream broke. */
+    /** Resends requests whose owner changed, declined, or lost its stream. */
     void resend() {
         for (Call call : List.copyOf(calls.values())) {
             VolumeRecord volume = context.metadata().state().volumes().get(call.message.volume());
@@ -130,7 +130,7 @@ final class Controls {
         }
     }
 
-    /** Asks again, and says in the log what keeps a host waiting for the answer to an abort. */
+    /** Resends requests, and logs why an abort is late. */
     void onTimer() {
         resend();
         long now = context.clock().nanos();
@@ -149,7 +149,7 @@ final class Controls {
                         message.host(),
                         TimeUnit.NANOSECONDS.toSeconds(now - call.nanos),
                         asked == null
-                                ? "no node that serves the volume was reached yet"
+                                ? "no node serving the volume has been reached yet"
                                 : "it waits for " + asked + ", whose log says why if it serves it");
             }
         }

@@ -26,17 +26,14 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Has contents of volumes kept for copies (ADR 15), and finds them again. Owned by the volume
- * shard.
- */
+/** Creates and looks up copy points (ADR 15). Owned by the volume shard. */
 final class CopyPoints {
     private final MetadataClient metadata;
     private final LayerChanges changes;
     private final Nonces nonces;
     private final Supplier<ClusterKeys> keys;
 
-    /** Volumes that are being frozen, with who has to ask their owner again after that. */
+    /** Volumes being frozen, with the commands that must query the owner again afterwards. */
     private final SortedMap<VolumeId, List<Runnable>> freezing = new TreeMap<>();
 
     CopyPoints(
@@ -50,10 +47,7 @@ final class CopyPoints {
         this.keys = keys;
     }
 
-    /**
-     * Finds one, in a view that is not older than this call if the present one lacks it. Safe for
-     * use by any thread.
-     */
+    /** Looks up a copy point, with a read barrier if the current view lacks it. Thread-safe. */
     void find(VolumeId volume, long number, Executor executor, Consumer<Optional<CopyPoint>> done) {
         Optional<CopyPoint> now = inView(metadata.state(), volume, number);
         if (now.isPresent()) {
@@ -63,7 +57,7 @@ final class CopyPoints {
         metadata.readBarrier(executor, _ -> done.accept(inView(metadata.state(), volume, number)));
     }
 
-    /** Nothing also if this node lacks the key: then the host copies by itself. */
+    /** Also empty if this node lacks the key. The host then copies the data itself. */
     private Optional<CopyPoint> inView(ControlState view, VolumeId volume, long number) {
         VolumeRecord record = view.volumes().get(volume);
         CopyPointRecord point = record == null ? null : record.layers().copyPoints().get(number);
@@ -81,8 +75,8 @@ final class CopyPoints {
     }
 
     /**
-     * Of this node's keys one that all nodes have as far as it knows: the newest with which
-     * anything is sealed, since others were asked before that, or else the oldest.
+     * Returns a cluster key that all nodes are expected to have: the newest one in use, since it
+     * was checked on all nodes before its first use, or else the oldest.
      */
     private ClusterKeys shared() {
         ClusterKeys own = keys.get();
@@ -98,16 +92,16 @@ final class CopyPoints {
         return known.ids().isEmpty() ? own.only(own.ids().stream().limit(1).toList()) : known;
     }
 
-    /** What proves tokens for contents that are frozen now. */
+    /** Generates the token key for a new copy point. */
     CopyPointKey newKey(VolumeId volume) {
         return CopyPointKey.of(shared(), volume, Secret.of(nonces.next(CopyPointRecord.KEY_BYTES)));
     }
 
     /**
-     * Freezes a volume for a moment. Where that is under way, what it will show may lack a write
-     * that this host has seen answered; so its owner is asked again when it is done.
+     * Freezes a volume's newest layer for a copy point. A freeze that is already in progress may
+     * miss a write acknowledged to this host, so the owner is queried again after it.
      *
-     * @param again asks the owner for what is kept
+     * @param again queries the owner for a reusable copy point
      */
     void freeze(VolumeId volume, Runnable again, Consumer<IoResult> done) {
         List<Runnable> waiting = freezing.get(volume);

@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what a copy is made of (ADR 15), from its placement groups: frozen layers need no owner.
- * Owned by the volume shard.
+ * Reads a copy's source (ADR 15) directly from its placement groups, since frozen layers need no
+ * owner. Owned by the volume shard.
  */
 final class CopyReads {
     private static final Logger LOG = LoggerFactory.getLogger(CopyReads.class);
 
-    /** A stretch of the source that one request reads, and where it goes. */
+    /** A source range that one request reads, and its position in the result. */
     private record Piece(PgRequest.ReadSnapshot request, long position, int at) {}
 
     private final IngressContext context;
@@ -41,7 +41,7 @@ final class CopyReads {
         this.groups = groups;
     }
 
-    /** One copy's data, as it comes. */
+    /** The data of one copy, as it arrives. */
     private final class Reading {
         final IoRequest.WriteCopy copy;
         final BooleanSupplier isWanted;
@@ -52,7 +52,9 @@ final class CopyReads {
         int open;
         boolean isOver;
 
-        /** Whether blocks of the source are blocks of the destination, so that sums stay true. */
+        /**
+         * Whether source and destination blocks are aligned, so that the checksums can be reused.
+         */
         boolean isAligned;
 
         Reading(
@@ -112,7 +114,7 @@ final class CopyReads {
                                     checksums, PartPlan.checksums(piece.position, read)))) {
                 LOG.error(
                         LogMarkers.CORRUPTED_IN_TRANSIT,
-                        "data of {} is damaged on its way; the host may repeat",
+                        "data of {} was corrupted in transit; the host may retry",
                         piece.request);
                 fail(IoError.FENCED);
                 return;
@@ -134,9 +136,9 @@ final class CopyReads {
     }
 
     /**
-     * Reads what is to be written.
+     * Reads the data to be written.
      *
-     * @param isWanted whether somebody still waits for it; if not, nobody is called
+     * @param isWanted whether the command is still waiting; if not, no callback runs
      */
     void read(
             IoRequest.WriteCopy copy,

@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Asks all nodes what they have counted of a volume: each may have owned it. Owned by the volume
+ * Collects a volume's I/O totals from all nodes, since each may have owned it. Owned by the volume
  * shard.
  */
 final class Counts {
-    /** Whoever does not answer within this is left out: a host waits. */
+    /** A node that does not reply within this time is omitted, since a host is waiting. */
     private static final long PATIENCE_NANOS = 500_000_000L;
 
     private static final class Question {
@@ -38,7 +38,7 @@ final class Counts {
     }
 
     /**
-     * @param done what those have counted that answer; not from inside this call
+     * @param done receives the sum of the replies; never called from inside this call
      */
     void ask(VolumeId volume, Consumer<VolumeTotals> done) {
         long id = context.numbers().next();

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.function.LongPredicate;
 
 /**
- * Ends reservations of SPC-2 whose sessions with this process have ended (SPC-2 section 5.5.1). It
- * only gives rights back, so no owner needs to be asked; the command is conditional on the access
- * epoch and names the session. Owned by the volume shard.
+ * Releases SPC-2 reservations whose sessions with this process have closed (SPC-2 section 5.5.1). A
+ * release only widens access, so the owner is not involved. The command names the session and is
+ * conditional on the access epoch. Owned by the volume shard.
  */
 final class EndedSessions {
     private final IngressContext context;
@@ -20,7 +20,7 @@ final class EndedSessions {
     private final SortedSet<VolumeId> asked = new TreeSet<>();
 
     /**
-     * @param isAlive whether an association of that number has not ended
+     * @param isAlive whether the association with that number is still open
      */
     EndedSessions(IngressContext context, LongPredicate isAlive) {
         this.context = context;

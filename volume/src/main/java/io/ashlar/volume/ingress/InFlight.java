@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Data and commands in flight by one loop's ingress, against the limits (docs/protocol.md, "Bounded
- * memory"). Owned by that loop.
+ * Enforces the limits on one ingress's in-flight data and commands (docs/protocol.md, "Bounded
+ * memory"). Owned by its loop.
  */
 final class InFlight {
     private final long volumeBytesMax;
@@ -20,7 +20,7 @@ final class InFlight {
         this.node = node;
     }
 
-    /** Counts it, unless a limit would be passed. */
+    /** Accounts for a command. Returns false if it would exceed a limit. */
     boolean tryAdd(PendingCommand command) {
         long more =
                 switch (command.request) {

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where hosts' commands to the volumes of one loop enter the cluster. Owned by that loop; {@link
- * AssociationPort} and {@link ConnectionPort} are its halves on the front ends' shards.
+ * Accepts host commands for the volumes of one loop. Owned by that loop; {@link AssociationPort}
+ * and {@link ConnectionPort} are its counterparts on the front ends' shards.
  */
 public final class Ingress {
     private final IngressContext context;
@@ -60,11 +60,11 @@ public final class Ingress {
     private long pausedNanos;
 
     /**
-     * @param share the volumes whose commands enter here
-     * @param load of all ingresses of this node
-     * @param groups of the whole cluster, which copies are read from
-     * @param nonces keys of what is kept for copies
-     * @param keys what seals and opens those
+     * @param share the volumes that this ingress serves
+     * @param load shared by all ingresses of this node
+     * @param groups access to the groups of the whole cluster, for reading copy sources
+     * @param nonces generates the keys of copy points
+     * @param keys the cluster keys, which encrypt those keys
      */
     public Ingress(
             Clock clock,
@@ -123,9 +123,9 @@ public final class Ingress {
     // ---- from the front end
 
     /**
-     * A host has logged in.
+     * Registers a new association.
      *
-     * @param done nothing comes in any more of the association that it replaces
+     * @param done runs once no command of the association that it replaces can take effect
      */
     void enter(AssociationState fresh, Runnable done) {
         AssociationState former = byId.put(fresh.id, fresh);
@@ -151,10 +151,10 @@ public final class Ingress {
 
     void abort(PendingCommand command, Runnable done) {
         if (command.isConcluded && command.error == null) {
-            done.run(); // done, and that answer comes before this one
+            done.run(); // already executed; its response is sent before this one
             return;
         }
-        // Also when it was refused: the host may have sent it by another path before.
+        // Even if it was rejected here, the host may have sent it on another path before.
         command.isEnding = true;
         askToAbort(
                 command.association(),
@@ -168,7 +168,8 @@ public final class Ingress {
     }
 
     /**
-     * As an abort of a command of which nothing is here: what came by other paths is waited for.
+     * Aborts a command that never reached this ingress, by waiting for the host's commands on other
+     * paths.
      */
     void abortUnsubmitted(AssociationState association, VolumeId volume, Runnable done) {
         askToAbort(association, volume, WriteRange.whole(volume), AssociationPort.NO_COMMAND, done);
@@ -189,7 +190,7 @@ public final class Ingress {
         ask(volume, scope, association, 0, done);
     }
 
-    /** I_T NEXUS RESET: whatever of the association is not yet admitted never will be. */
+    /** I_T NEXUS RESET: the association's unadmitted commands will never be admitted. */
     void resetNexus(AssociationState association, Collection<VolumeId> volumes, Runnable done) {
         SortedSet<VolumeId> all = new TreeSet<>();
         volumes.stream().filter(context.share()::has).forEach(all::add);
@@ -208,7 +209,7 @@ public final class Ingress {
                 done);
     }
 
-    /** Ends an association; {@code done} also if it is ending already. */
+    /** Closes an association. {@code done} also runs if it is already closing. */
     void close(AssociationState association, Runnable done) {
         if (association.isClosed) {
             done.run();
@@ -239,8 +240,8 @@ public final class Ingress {
     }
 
     /**
-     * Ends commands. Of these volumes' owners, and of those with unanswered commands: of an
-     * association alone, whatever was answered is decided.
+     * Aborts the matching commands. The request goes to the owners of the given volumes and of all
+     * volumes with outstanding commands; this association has nothing in flight elsewhere.
      */
     private void endAll(
             AssociationState association,
@@ -385,7 +386,7 @@ public final class Ingress {
     }
 
     private void onPing(ToIngress.Ping ping) {
-        // The association's number stands in the connection's.
+        // The connection number contains the association number.
         AssociationState association =
                 associations.get(AssociationPort.associationOf(ping.connection()));
         ConnectionState connection =
@@ -397,8 +398,8 @@ public final class Ingress {
     }
 
     /**
-     * Tells hosts of a reset, and the owner when they know. What comes again is told to nobody, but
-     * takes the same way, so that its answer does not overtake the first.
+     * Notifies hosts of a reset, and then confirms to the owner. A duplicate notifies no host, but
+     * takes the same path so that its confirmation cannot overtake the first.
      */
     private void onReset(ProcessId from, ToIngress.VolumeReset reset) {
         context.tickets().onResetTicket(from, reset.tick());
@@ -408,7 +409,8 @@ public final class Ingress {
         List<AssociationState> concerned = new ArrayList<>();
         if (volume != null) {
             for (AssociationState association : associations.values()) {
-                // What is read from now on may be newer than the reset, and is to be known as such.
+                // Refresh the stamps, so that commands read from now on count as newer than the
+                // reset.
                 association.shard.execute(association.port::onPause);
                 boolean isItself =
                         association.number == reset.association()
@@ -442,7 +444,7 @@ public final class Ingress {
         }
     }
 
-    // ---- from below
+    // ---- from the transport and the control plane
 
     public void onConnected(ProcessId peer) {
         servings.onConnected(peer);
@@ -483,8 +485,8 @@ public final class Ingress {
     }
 
     /**
-     * Associations are told on shards of their own. Whoever is answered after that may look at once
-     * by another session.
+     * Runs a task once every association's shard has delivered its queued events. A host that gets
+     * a response afterwards may immediately check the result through another session.
      */
     private void whenTold(Runnable then) {
         int[] open = {associations.size() + 1};
@@ -500,17 +502,16 @@ public final class Ingress {
         told.run();
     }
 
-    /** Tells front ends; {@code event} is given each association that is alive. */
+    /** Calls the visitor for each open association. */
     public void forEachAssociation(AssociationVisitor visitor) {
         for (AssociationState association : List.copyOf(associations.values())) {
             visitor.visit(association.id, association::tell);
         }
     }
 
-    /** What looks at associations. */
     public interface AssociationVisitor {
         /**
-         * @param tell tells the association, on its shard
+         * @param tell delivers an event to the association, on its shard
          */
         void visit(AssociationId id, Consumer<AssociationEvent> tell);
     }

@@ -10,10 +10,10 @@ import io.ashlar.volume.owner.FenceRules;
 import io.ashlar.volume.wire.Post;
 
 /**
- * What the parts of an ingress share.
+ * The state that an ingress's components share.
  *
- * @param share the volumes that it has
- * @param numbers of what it asks of owners
+ * @param share its volumes
+ * @param numbers generates the ids of its requests to owners
  */
 record IngressContext(
         Clock clock,

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The ingresses of a node, one for each loop that serves volumes. Each knows all associations, and
- * has the commands to its own volumes.
+ * A node's ingresses, one per volume loop. Each tracks all associations, and handles the commands
+ * for its own volumes.
  */
 public final class Ingresses {
     private final List<Ingress> all;
@@ -20,7 +20,7 @@ public final class Ingresses {
     private long associationCount;
 
     /**
-     * @param all by the numbers of their loops
+     * @param all indexed by loop number
      */
     public Ingresses(List<Ingress> all) {
         this.all = List.copyOf(all);
@@ -30,19 +30,19 @@ public final class Ingresses {
         return all;
     }
 
-    /** What all of them share; its shard is that of the first. */
+    /** Returns the first ingress's context, for the state that all of them share. */
     IngressContext context() {
         return all.getFirst().context();
     }
 
-    /** The one that a volume's commands go by. */
+    /** Returns the ingress for a volume. */
     public Ingress of(VolumeId volume) {
         return all.get(LoopShare.of(volume.value(), all.size()));
     }
 
     /**
-     * See {@link io.ashlar.volume.VolumeService#associate}. Call it on the first loop: two logins
-     * in one host's name come in the same order to all.
+     * See {@link io.ashlar.volume.VolumeService#associate}. Must be called on the first loop, so
+     * that all ingresses see two logins with the same id in the same order.
      */
     public void associate(
             AssociationId id,

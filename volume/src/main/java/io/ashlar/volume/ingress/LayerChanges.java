@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Changes of volumes' layers, from any node (docs/protocol.md, "Barriers"): the owners of all
- * volumes that are concerned drain and hold, then one command changes them, conditional on the
+ * Coordinates layer changes, from any node (docs/protocol.md, "Barriers"). The owners of all
+ * affected volumes drain and hold. One Raft command then changes the layers, conditional on the
  * access epochs at which they hold. Owned by the volume shard.
  */
 final class LayerChanges {
-    /** Changes at a time; one more is refused. */
+    /** Maximum concurrent changes. Further ones are rejected. */
     private static final int CHANGES_MAX = 256;
 
     private static final class Change {
@@ -52,7 +52,7 @@ final class LayerChanges {
 
     private final IngressContext context;
 
-    /** Those whose owners are being asked, by the number of the attempt. */
+    /** Changes that are waiting for their owners, by attempt id. */
     private final SortedMap<Long, Change> asking = new TreeMap<>();
 
     private int count;
@@ -62,11 +62,11 @@ final class LayerChanges {
     }
 
     /**
-     * Makes a change.
+     * Starts a change.
      *
-     * @param volumes that it concerns, each once
-     * @param command makes it, from the access epochs under which their owners hold
-     * @param done called once. Rejected also if nothing was asked of the control plane
+     * @param volumes the affected volumes, distinct
+     * @param command builds the Raft command from the access epochs at which the owners hold
+     * @param done called once. Also receives a rejection if no command was submitted
      */
     void change(
             List<VolumeId> volumes,
@@ -167,15 +167,15 @@ final class LayerChanges {
                                 }
                                 release(change);
                             }
-                            // Owners see for themselves that it was applied; if nobody knows, they
-                            // make sure that it will not be.
+                            // Owners see an applied change in their view. After an unknown outcome,
+                            // they make sure that it can no longer apply.
                             change.done.accept(outcome);
                         });
     }
 
     /**
-     * Lets everybody go on, and begins anew after a moment: as long as the attempt took, since the
-     * hosts of all other volumes may have waited for one that cannot stand still.
+     * Releases the barriers, and retries after a delay as long as the attempt took, since one
+     * volume that cannot drain may have stalled the hosts of all others.
      */
     private void retry(Change change) {
         release(change);
@@ -189,7 +189,7 @@ final class LayerChanges {
         }
     }
 
-    /** What was asked for will not come, or was refused. */
+    /** Releases the barriers of an attempt that was abandoned or rejected. */
     private void release(Change change) {
         asking.remove(change.attempt);
         for (VolumeId id : change.volumes) {

@@ -14,12 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Requests of the administration that volumes be moved, from any node. The owner is asked, again
- * while it does not serve yet; a request is answered when the new owner serves. Owned by the volume
- * shard.
+ * Requests owner moves, from any node. A request is resent while the owner is not serving, and
+ * completes when the new owner is. Owned by the volume shard.
  */
 final class MoveRequests {
-    /** Requests at a time; what is more is answered at once that nothing was done. */
+    /** Maximum concurrent requests. Further ones fail immediately. */
     private static final int REQUESTS_MAX = 1_024;
 
     private static final class Request {
@@ -28,7 +27,7 @@ final class MoveRequests {
         final NodeId target;
         final Consumer<MoveResult> done;
 
-        /** The access epoch from which the target must serve; 0 until the owner says so. */
+        /** The access epoch from which the target must serve, or 0 until the owner reports it. */
         long servingFrom;
 
         Request(long id, VolumeId volume, NodeId target, Consumer<MoveResult> done) {
@@ -50,7 +49,7 @@ final class MoveRequests {
 
     void move(VolumeId volume, NodeId target, Consumer<MoveResult> done) {
         if (requests.size() >= REQUESTS_MAX) {
-            done.accept(new MoveResult(Code.IN_PROGRESS, 0, "too many moves are under way"));
+            done.accept(new MoveResult(Code.IN_PROGRESS, 0, "too many moves are in progress"));
             return;
         }
         Request request = new Request(context.numbers().next(), volume, target, done);
@@ -92,7 +91,7 @@ final class MoveRequests {
         }
         MoveResult result = answer.result();
         switch (result.code()) {
-            // It does not own the volume yet, or not any more.
+            // The addressee does not own the volume yet, or no longer.
             case NOT_SERVING -> askLater(request);
             case MOVED -> {
                 request.servingFrom = result.accessEpoch();
@@ -102,7 +101,7 @@ final class MoveRequests {
         }
     }
 
-    /** Something has changed that moves may wait for. */
+    /** Completes the requests whose new owner is serving. */
     void look() {
         if (requests.isEmpty()) {
             return;

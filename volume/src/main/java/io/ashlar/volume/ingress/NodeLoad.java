@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Data and commands in flight by all ingresses of a node, against the limits that hold for them
- * together (docs/protocol.md, "Bounded memory"). Safe for use by any thread.
+ * Enforces the node-wide limits on in-flight data and commands, across all ingresses
+ * (docs/protocol.md, "Bounded memory"). Thread-safe.
  */
 public final class NodeLoad {
     private final int commandsMax;
@@ -23,7 +23,7 @@ public final class NodeLoad {
         this.hostBytesMax = settings.hostBytesMax();
     }
 
-    /** Counts a command with so much data, unless a limit would be passed. */
+    /** Accounts for a command and its data. Returns false if it would exceed a limit. */
     boolean tryAdd(String host, long more) {
         boolean fits = commands.incrementAndGet() <= commandsMax;
         fits &= bytes.addAndGet(more) <= bytesMax;

@@ -3,8 +3,8 @@ package io.ashlar.volume.ingress;
 import io.ashlar.volume.LoopShare;
 
 /**
- * Numbers of what one loop's ingress asks of owners. Answers name them, and are brought to that
- * loop by it (see {@link LoopShare}). Owned by the loop.
+ * Generates the ids of one ingress's requests to owners. A reply is routed to the loop by its id
+ * (see {@link LoopShare}). Owned by the loop.
  */
 final class Numbers {
     private final int step;
@@ -15,7 +15,7 @@ final class Numbers {
         this.last = share.number();
     }
 
-    /** One that is higher than all before. */
+    /** Returns an id higher than all earlier ones. */
     long next() {
         last += step;
         return last;

@@ -10,8 +10,8 @@ import java.util.function.IntBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a command into actions that each lie in one chunk and, where data travels, in one aligned
- * mebibyte. Actions are made one by one, since zeroing a whole volume has many.
+ * Splits a command into actions, each within one chunk and, if it carries data, within one aligned
+ * MiB. Actions are generated lazily, since zeroing a whole volume needs many.
  */
 final class PartPlan {
     private static final Payload ZEROS = Payload.zeros(Sizes.BLOCK_BYTES);
@@ -26,8 +26,8 @@ final class PartPlan {
     private boolean isMade;
 
     /**
-     * @param comparison of a COMPARE AND WRITE
-     * @param checksums of what is written, as {@link #knownChecksums} gives them
+     * @param comparison the metadata of a COMPARE AND WRITE
+     * @param checksums of the write data, from {@link #knownChecksums}
      */
     PartPlan(
             IoRequest request,
@@ -71,17 +71,22 @@ final class PartPlan {
         this.position = start;
     }
 
-    /** What a copy writes is read first; then it is a write like any other. */
+    /** A copy's source is read first, and the copy then becomes an ordinary write. */
     private static IllegalStateException notRead(IoRequest.WriteCopy copy) {
         return new IllegalStateException(copy + " is not read yet");
     }
 
-    /** CRC-32C of each piece of data that lies in one 4 KiB block of the volume. */
+    /**
+     * Computes the CRC-32C of each piece of the data that falls in one 4 KiB block of the volume.
+     */
     static int[] checksums(long offset, Payload data) {
         return checksums(offset, data.length(), data::crc32c);
     }
 
-    /** The same of data as it came from the host, where that is known. */
+    /**
+     * Like {@link #checksums(long, Payload)}, but reuses the checksums computed on receipt from the
+     * host.
+     */
     static int[] knownChecksums(long offset, Payload data) {
         return checksums(offset, data.length(), data::knownCrc32c);
     }
@@ -99,8 +104,8 @@ final class PartPlan {
     }
 
     /**
-     * How long the stretches are that no part goes beyond, whether it reads or writes. A part is
-     * one entry of its group's log, or one look at the store.
+     * Returns the size of the aligned units that no part crosses. A part is one log entry or one
+     * store read, and so is atomic.
      */
     static int atomicBytes(int chunkBytes) {
         return Math.min(chunkBytes, Sizes.PAYLOAD_BYTES_MAX);
@@ -174,7 +179,7 @@ final class PartPlan {
         };
     }
 
-    /** The checksums of the next bytes, which are taken by that. */
+    /** Returns the checksums of the next bytes, and advances past them. */
     private int[] nextSums(int bytes) {
         int first = (int) (position / Sizes.BLOCK_BYTES - start / Sizes.BLOCK_BYTES);
         int[] sums = Arrays.copyOfRange(checksums, first, first + Action.pieces(position, bytes));
@@ -182,7 +187,7 @@ final class PartPlan {
         return sums;
     }
 
-    /** Edges of blocks become writes of zeros, whole blocks give their space back. */
+    /** Partial blocks become writes of zeros, and whole blocks are trimmed. */
     private Action zero(long chunk, int offset, int inChunk) {
         int head = offset % Sizes.BLOCK_BYTES;
         int bytes =

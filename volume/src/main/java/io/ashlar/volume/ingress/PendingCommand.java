@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A command of a host on its way. */
+/** An outstanding host command. */
 final class PendingCommand {
     private static final Logger LOG = LoggerFactory.getLogger(PendingCommand.class);
 
@@ -25,29 +25,28 @@ final class PendingCommand {
     final IoRequest request;
     final int[] checksums;
 
-    /** Of a COMPARE AND WRITE. */
+    /** Set for a COMPARE AND WRITE. */
     final Comparisons.@Nullable Comparison comparison;
 
-    /** What it changes; null if it changes no data. */
+    /** The range that it modifies, or null. */
     final @Nullable WriteRange writeRange;
 
-    /** Whether the host answered pings when it came. */
+    /** Whether the host was answering pings when the command arrived. */
     final boolean answersPings;
 
-    /** When it came. */
     final long cameNanos;
 
     private final Consumer<IoResult> done;
 
     // Owned by the volume shard:
 
-    /** Arrival number of tickets that it may use. */
+    /** The arrival number of the newest tickets that it may use. */
     long stamp;
 
     /** It has passed the {@link WriteGate}. */
     boolean isForwarded;
 
-    /** A read that is on its way for the second time. */
+    /** Whether this read is being retried. */
     boolean isRepeated;
 
     @Nullable PartPlan plan;
@@ -55,16 +54,18 @@ final class PendingCommand {
     int inFlight;
     @Nullable IoError error;
 
-    /** Not counted any more, and about to be answered. */
+    /** Whether its result is final and about to be returned. */
     boolean isConcluded;
 
-    /** Its last part was sent, which forces what the others wrote. */
+    /** Whether the final flush of a FUA write has been sent. */
     boolean isForced;
 
-    /** What it changed is known to this node's other hosts, or about to be. */
+    /**
+     * Whether this node's other hosts have been, or are being, notified of its reservation change.
+     */
     boolean isTold;
 
-    /** No more parts are sent; a control request ends it. */
+    /** Whether it is being aborted. No more parts are sent, and a control request completes it. */
     boolean isEnding;
 
     long bytes;
@@ -106,7 +107,7 @@ final class PendingCommand {
         return connection.association;
     }
 
-    /** On the association's shard; only the first answer counts. */
+    /** Completes the command, on the association's shard. Only the first call has an effect. */
     void answer(IoResult result) {
         if (!isAnswered) {
             isAnswered = true;
@@ -125,7 +126,7 @@ final class PendingCommand {
                 || found.crc32c(0, found.length()) != part.checksums()[0]) {
             LOG.error(
                     LogMarkers.CORRUPTED_IN_TRANSIT,
-                    "what {} found is damaged on its way; the host may repeat",
+                    "the miscompare data of {} was corrupted in transit; the host may retry",
                     this);
             return new IoResult.Failed(IoError.FENCED);
         }
@@ -141,7 +142,9 @@ final class PendingCommand {
         return at < 0 ? new IoResult.Failed(IoError.INTERNAL) : new IoResult.Miscompared(at);
     }
 
-    /** What all parts together gave. Data is verified where it leaves the cluster. */
+    /**
+     * Combines the parts' results. Checksums are verified here, where the data leaves the cluster.
+     */
     IoResult assemble() {
         if (request instanceof IoRequest.CompareAndWrite compare) {
             return outcome(compare);
@@ -157,7 +160,7 @@ final class PendingCommand {
             if (!Arrays.equals(sums, part.checksums())) {
                 LOG.error(
                         LogMarkers.CORRUPTED_IN_TRANSIT,
-                        "data of {} is damaged on its way; the host may repeat",
+                        "data of {} was corrupted in transit; the host may retry",
                         read);
                 return new IoResult.Failed(IoError.FENCED);
             }
@@ -171,7 +174,9 @@ final class PendingCommand {
         return new IoResult.Done(joined(offset, length, pieces));
     }
 
-    /** With the checksums that were verified: a digest for the host is made of these. */
+    /**
+     * Joins the data, attaching the verified checksums, from which the host's digest is computed.
+     */
     private Payload joined(long offset, int length, int pieces) {
         if (results.size() == 1) {
             ToIngress.PartDone part = results.firstEntry().getValue();

@@ -15,34 +15,37 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has volumes that move to another pool frozen, again and again, until what was written since takes
- * so little time to copy that their owners can hold for it (ADR 18). Runs on every node and acts on
- * the one whose engine leads; if two do, the second finds a layer being copied. Owned by the volume
+ * Drives pool moves (ADR 18): repeatedly freezes a moving volume's newest layer for copying, until
+ * the remaining changes are small enough to copy while its owner holds. Runs on every node but acts
+ * only on the Raft leader; a second leader finds a layer already being copied. Owned by the volume
  * shard.
  */
 final class PoolMover {
     private static final Logger LOG = LoggerFactory.getLogger(PoolMover.class);
 
-    /** A layer that took longer to copy is not the last but one. */
+    /** If a layer took longer than this to copy, the next one is not the final one. */
     private static final long LAST_NANOS_MAX = 600_000_000L;
 
-    /** Every so many layers it is tried anyway: while hosts wait, copying is faster. */
+    /**
+     * A final layer is attempted at this interval regardless, since copying is faster while hosts
+     * are held.
+     */
     private static final int LAYERS_PER_TRY = 4;
 
-    /** After so many layers hosts write as fast as they are copied, and the next ones can wait. */
+    /** After this many layers, hosts are writing as fast as the copy runs, so the move pauses. */
     private static final int LAYERS_AT_ONCE = 16;
 
     private static final long PAUSE_NANOS = 15_000_000_000L;
     private static final long RETRY_NANOS = 1_000_000_000L;
 
-    /** How one job goes, as far as this process has seen it. */
+    /** One job's progress, as observed by this process. */
     private static final class Progress {
         /** The layer that is being copied, and since when; 0 if none is. */
         long layer;
 
         long sinceNanos;
 
-        /** How long the last layer took; 0 if that is not known. */
+        /** How long the last layer took, or 0 if unknown. */
         long tookNanos;
 
         int layers;
@@ -61,7 +64,7 @@ final class PoolMover {
         this.copyPoints = copyPoints;
     }
 
-    /** Looks at all moves; call it with each view, and from time to time. */
+    /** Advances all moves. Called for each view, and periodically. */
     void look(ControlState view) {
         if (PoolMoves.underWay(view).isEmpty()) {
             jobs.clear();
@@ -116,7 +119,7 @@ final class PoolMover {
                 outcome -> {
                     progress.isAsking = false;
                     if (!(outcome instanceof Outcome.Applied)) {
-                        LOG.info("{}: job {} goes on later: {}", volume, job, outcome);
+                        LOG.info("{}: job {} will be retried: {}", volume, job, outcome);
                         progress.notBeforeNanos = context.clock().nanos() + RETRY_NANOS;
                     }
                 });

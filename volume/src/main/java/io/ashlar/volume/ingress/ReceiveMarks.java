@@ -5,37 +5,37 @@ import java.util.Deque;
 import java.util.function.IntSupplier;
 
 /**
- * How old the bytes of one host connection can be (docs/protocol.md, "Tickets"). Works in arrival
- * numbers of {@link TicketBook}. Owned by the association's shard.
+ * Bounds the age of one host connection's bytes (docs/protocol.md, "Tickets"), in arrival numbers
+ * of {@link TicketBook}. Owned by the association's shard.
  *
- * <p>Bytes wait in the socket while a process is stopped, and anything may happen between a read
- * and the next line of code. So what a read that left the queue empty proves is dated by a number
- * that was taken <em>before</em> that read, and it counts for the bytes of later reads only.
+ * <p>Bytes wait in the socket while the process is paused, and a pause can occur between a read and
+ * the next statement. So a read that empties the queue is dated with a number taken <em>before</em>
+ * it, and that date applies only to the bytes of later reads.
  */
 final class ReceiveMarks {
     private static final int MARKS_MAX = 64;
 
-    /** With {@code total} bytes read, tickets up to {@code arrival} were held. */
+    /** When {@code total} bytes had been read, the tickets up to {@code arrival} had arrived. */
     private record Mark(long total, long arrival) {}
 
     private final IntSupplier receiveBufferBytes;
     private final Deque<Mark> marks = new ArrayDeque<>();
 
-    /** Bytes read in all. */
+    /** Total bytes read. */
     private long total;
 
-    /** Newest arrival number that was taken on this shard before the next read. */
+    /** The newest arrival number sampled on this shard before the next read. */
     private long sampled;
 
-    /** What later reads' bytes are newer than, from queues seen empty. */
+    /** The lower bound for the bytes of later reads, from reads that emptied the queue. */
     private long empty;
 
-    /** What the present read's bytes are newer than. */
+    /** The lower bound for the current read's bytes. */
     private long usable;
 
     /**
-     * @param receiveBufferBytes most that the socket has held unread until now
-     * @param arrivals at a moment after which the host sends its first command: the login
+     * @param receiveBufferBytes the largest receive buffer that the socket has had
+     * @param arrivals the arrival number at login, which precedes the host's first command
      */
     ReceiveMarks(IntSupplier receiveBufferBytes, long arrivals) {
         this.receiveBufferBytes = receiveBufferBytes;
@@ -44,7 +44,7 @@ final class ReceiveMarks {
         this.usable = arrivals;
     }
 
-    /** Some moment between two reads. */
+    /** Takes a sample between two reads. */
     void onPause(long arrivals) {
         sampled = Math.max(sampled, arrivals);
     }
@@ -53,7 +53,7 @@ final class ReceiveMarks {
         long readStart = total;
         total += bytes;
         usable = Math.max(usable, empty);
-        // The queue holds at most a buffer: what lies further on was not in it at that moment.
+        // The queue holds at most one buffer, so bytes beyond that had not arrived at the mark.
         long buffer = receiveBufferBytes.getAsInt();
         while (!marks.isEmpty() && marks.getFirst().total + buffer <= readStart) {
             usable = Math.max(usable, marks.removeFirst().arrival);
@@ -71,7 +71,10 @@ final class ReceiveMarks {
         }
     }
 
-    /** A ping that was sent when this number stood has been answered: later bytes are newer. */
+    /**
+     * Handles the reply to a ping that was sent at this arrival number. Later bytes are newer than
+     * that.
+     */
     void onAnswered(long arrivalsWhenSent) {
         usable = Math.max(usable, arrivalsWhenSent);
         empty = Math.max(empty, arrivalsWhenSent);

@@ -4,12 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Where the associations of one host have written lately, for {@link WriteGate}. A write that no
- * longer fits counts as a write to every block. Times are counts of round trips ({@link
+ * The ranges that one host's associations have written recently, for {@link WriteGate}. An evicted
+ * write counts as a write to every block. Times are round trip counts ({@link
  * TicketBook#roundTrips}).
  */
 final class RecentWrites {
-    /** A host that writes on two paths at once needs one ping per path for so many writes. */
+    /** A host that writes on two paths at once needs one ping per path per this many writes. */
     static final int ENTRIES_MAX = 1024;
 
     private record Write(long association, WriteRange range, long time) {}

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Owned by the association's shard.
  */
 final class RefusedWrites {
-    /** The depth of the deepest queue. A write that is forgotten is refused once more. */
+    /** The maximum queue depth. An evicted write is rejected once more. */
     private static final int ENTRIES_MAX = 1024;
 
     private record Key(WriteRange range, int data) {}

@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Which resets this ingress has told its hosts of: an owner tells of its newest one again when a
- * stream begins. Owned by the volume shard.
+ * Deduplicates reset notices, since an owner resends its newest one on every new stream. Owned by
+ * the volume shard.
  */
 final class ResetNotices {
-    /** The newest of each volume. */
+    /** The newest notice for each volume. */
     private final SortedMap<VolumeId, ToIngress.VolumeReset> told = new TreeMap<>();
 
-    /** Whether hosts do not know it yet; from now on they do. */
+    /** Records a notice, and returns whether it is new. */
     boolean isNew(ToIngress.VolumeReset reset) {
         ToIngress.VolumeReset newest = told.get(reset.volume());
         boolean isNew =

@@ -4,12 +4,12 @@ import io.ashlar.common.ProcessId;
 import java.util.Map;
 
 /**
- * When an exchange with a host began: a login, a ping, or a refusal that the host answers with a
- * retry. Once it is complete, the host is known to have had the connection after this moment.
+ * The start of an exchange with a host: a login, a ping, or a rejection that the host answers with
+ * a retry. Completing it proves that the host still had the connection after this moment.
  *
- * @param arrival the moment as an arrival number of {@link TicketBook}
- * @param ticks the newest ticket of each owner then; the book itself forgets old ones
- * @param number counts the round trips that this node has begun, for {@link WriteGate}
+ * @param arrival the moment, as an arrival number of {@link TicketBook}
+ * @param ticks each owner's newest ticket at that moment, since the book drops old ones
+ * @param number the count of round trips that this node has started, for {@link WriteGate}
  */
 record RoundTrip(long arrival, Map<ProcessId, Long> ticks, long number) {
     static RoundTrip startingNow(IngressContext context) {

@@ -9,7 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Which owners are known to serve, and to which processes streams stand. */
+/** Tracks which owners are known to be serving, and which processes are connected. */
 final class Servings {
     private record Serving(ProcessId owner, long accessEpoch, long tick) {}
 
@@ -22,7 +22,7 @@ final class Servings {
     }
 
     /**
-     * @param tick one that the owner issued when it served
+     * @param tick a tick that the owner issued while serving
      */
     void onServing(VolumeId volume, ProcessId owner, long accessEpoch, long tick) {
         Serving known = servings.get(volume);
@@ -31,7 +31,7 @@ final class Servings {
         }
     }
 
-    /** A tick from which on its owner takes tickets; 0 if none is known. */
+    /** Returns a tick from which the volume's owner accepts tickets, or 0 if none is known. */
     long tick(VolumeRecord volume) {
         Serving serving = servings.get(volume.id());
         return serving != null
@@ -57,7 +57,7 @@ final class Servings {
         servings.keySet().retainAll(view.volumes().keySet());
     }
 
-    /** Whether a command for the volume would now be taken, by an owner of at least this epoch. */
+    /** Whether an owner with at least this access epoch is serving the volume and is connected. */
     boolean isServed(VolumeRecord volume, long accessEpochMin) {
         Serving serving = servings.get(volume.id());
         return serving != null

@@ -10,25 +10,25 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The tickets that this ingress holds, by owner process, with the number of their arrival here
- * (docs/protocol.md, "Tickets"). Connections note arrival numbers, which say nothing about owners;
- * a command's ticket is found when its owner is known. Safe for use by any thread.
+ * The tickets that this node holds as ingress, by owner process, each with its local arrival number
+ * (docs/protocol.md, "Tickets"). Connections record arrival numbers, which are independent of
+ * owners; a command's ticket is looked up once its owner is known. Thread-safe.
  */
 public final class TicketBook {
-    /** Tickets kept of one owner; with the spacing they reach back past any age bound in use. */
+    /** Tickets kept per owner. With the spacing, they cover more than the age bound. */
     private static final int TICKETS_MAX = 128;
 
     private static final int OWNERS_MAX = 1024;
 
     /**
-     * @param isKept whether it is not thinned out
+     * @param isKept whether the ticket is exempt from thinning
      */
     private record Held(long arrival, long tick, long nanos, boolean isKept) {}
 
     private final Clock clock;
     private final long spacingNanos;
 
-    /** Each list is oldest first, and nobody changes it. */
+    /** Each list is immutable, oldest first. */
     private final ConcurrentSkipListMap<ProcessId, List<Held>> byOwner =
             new ConcurrentSkipListMap<>();
 
@@ -41,7 +41,7 @@ public final class TicketBook {
         this.spacingNanos = ageMaxNanos / (TICKETS_MAX / 2);
     }
 
-    /** How many tickets have arrived. What is read here was held at this moment. */
+    /** Returns the number of tickets that have arrived so far. */
     public long arrivals() {
         return arrivals;
     }
@@ -51,19 +51,20 @@ public final class TicketBook {
         return roundTrips.incrementAndGet();
     }
 
-    /** How many round trips have begun; one with a higher number begins after this moment. */
+    /**
+     * Returns the number of round trips started. One with a higher number starts after this call.
+     */
     long roundTrips() {
         return roundTrips.get();
     }
 
-    /** A ticket has arrived. */
     public void onTicket(ProcessId owner, long tick) {
         add(owner, tick, false);
     }
 
     /**
-     * A ticket has arrived that tells what is newer than a reset from what it has ended. It stays,
-     * or commands of right after it would get one of before, and be refused.
+     * Adds a ticket issued just after a reset. It is exempt from thinning; otherwise commands that
+     * follow the reset would get an earlier ticket and be rejected.
      */
     void onResetTicket(ProcessId owner, long tick) {
         add(owner, tick, true);
@@ -82,8 +83,8 @@ public final class TicketBook {
             return;
         }
         if (newest != null && !newest.isKept) {
-            // Thinned out: one that came right after the one before it gives way. Commands that
-            // would have had it get an older one, which is safe.
+            // Drop a ticket that closely followed its predecessor. Commands that would have used it
+            // get an older one, which is safe.
             held.removeLast();
             Held before = held.isEmpty() ? null : held.getLast();
             if (before == null || newest.nanos - before.nanos >= spacingNanos) {
@@ -99,10 +100,10 @@ public final class TicketBook {
         Map<ProcessId, Long> ticks = new HashMap<>();
         byOwner.forEach((each, tickets) -> ticks.put(each, tickets.getLast().tick));
         newestTicks = Map.copyOf(ticks);
-        arrivals = arrival; // after the ticket is in place, for whoever reads both
+        arrivals = arrival; // published after the ticket, for readers of both
     }
 
-    /** The newest tick of the owner that had arrived by then; 0 if none. */
+    /** Returns the owner's newest tick as of an arrival number, or 0. */
     long tick(ProcessId owner, long arrival) {
         List<Held> held = byOwner.getOrDefault(owner, List.of());
         for (int i = held.size() - 1; i >= 0; i--) {
@@ -114,12 +115,11 @@ public final class TicketBook {
         return 0;
     }
 
-    /** The newest tick of every owner; the map does not change. */
+    /** Returns an immutable map of each owner's newest tick. */
     Map<ProcessId, Long> newestTicks() {
         return newestTicks;
     }
 
-    /** The newest tick of the owner. */
     long newest(ProcessId owner) {
         return tick(owner, Long.MAX_VALUE);
     }

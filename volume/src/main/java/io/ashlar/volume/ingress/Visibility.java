@@ -13,11 +13,14 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a host may see. */
+/** Determines which volumes a host may access. */
 public final class Visibility {
     private Visibility() {}
 
-    /** By LUN. A volume that is mapped to the host is not shown a second time for any host. */
+    /**
+     * Returns a host's volumes by LUN. An explicitly mapped volume is not listed again at its
+     * any-host LUN.
+     */
     public static SortedMap<Integer, VolumeInfo> volumes(ControlState view, String host) {
         SortedMap<Integer, VolumeInfo> visible = new TreeMap<>();
         SortedSet<VolumeId> mapped = new TreeSet<>();
@@ -39,7 +42,7 @@ public final class Visibility {
         return Collections.unmodifiableSortedMap(visible);
     }
 
-    /** An import sees the volume that it makes, and nothing else. */
+    /** Whether a host may access a volume. An import may access only its own target volume. */
     public static boolean isVisible(ControlState view, String host, VolumeRecord volume) {
         if (ImportRecord.isImport(host)) {
             ImportRecord running = view.imports().running().get(volume.id());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Orders the writes of a host that has several associations with this node (docs/protocol.md,
- * "Paths through one node"). Owners tell paths apart by node only, so the node does the rest: a
+ * "Paths through one node"). Owners distinguish paths only by node, so the node orders them: a
  * write is forwarded when no overlapping write of another association is in flight, and the host
  * has completed a round trip on its connection since the last such write. Writes that do not
  * overlap pass at once. Owned by the volume shard.
@@ -42,7 +42,7 @@ final class WriteGate {
     private final Consumer<PendingCommand> refuse;
     private final Map<String, Host> hosts = new HashMap<>();
 
-    /** In order of arrival. Bounded by {@link InFlight}, which counts them. */
+    /** In arrival order. Bounded by {@link InFlight}, which counts them. */
     private final List<HeldWrite> held = new ArrayList<>();
 
     private final List<HeldAbort> aborts = new ArrayList<>();
@@ -65,7 +65,10 @@ final class WriteGate {
         hosts.computeIfAbsent(association.id.host(), _ -> new Host()).associations.add(association);
     }
 
-    /** Nothing of it is in flight any more. Its writes still count against the others. */
+    /**
+     * Called once the association has nothing in flight. Its recent writes still count for the
+     * others.
+     */
     void onClosed(AssociationState association) {
         Host host = hosts.get(association.id.host());
         if (host != null && host.associations.remove(association) && host.associations.isEmpty()) {
@@ -103,7 +106,9 @@ final class WriteGate {
         then.run();
     }
 
-    /** Something that a held write or abort may wait for has happened, or time has passed. */
+    /**
+     * Schedules a check of the held writes and aborts. Called on relevant events and periodically.
+     */
     void review() {
         if (!isReviewScheduled && !(held.isEmpty() && aborts.isEmpty())) {
             isReviewScheduled = true;
@@ -124,7 +129,7 @@ final class WriteGate {
         held.clear();
         for (HeldWrite write : earlier) {
             Host host = host(write.command.association());
-            // A command that is ending is answered by the abort or close that ends it.
+            // A command that is being aborted is completed by the abort or close.
             if (host != null && !write.command.isEnding && !decide(host, write)) {
                 held.add(write);
             }
@@ -170,7 +175,10 @@ final class WriteGate {
                 () -> connection.port.ping(() -> context.shard().execute(over)));
     }
 
-    /** An association that logs in later sends all its commands later, so one alone needs none. */
+    /**
+     * Records a write, unless the host has only one association: one that logs in later sends all
+     * its commands later.
+     */
     private void record(Host host, AssociationState association, WriteRange range) {
         if (host.associations.size() > 1) {
             host.recent.add(association.number, range, context.tickets().roundTrips());

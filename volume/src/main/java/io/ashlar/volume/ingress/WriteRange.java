@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The bytes of a volume that a command changes, from {@code offset} up to {@code end}. */
 record WriteRange(VolumeId volume, long offset, long end) {
-    /** Stands for the reservation table; no range of data overlaps it. */
+    /** Represents the reservation table. No data range overlaps it. */
     private static final long RESERVATIONS_OFFSET = -1;
 
     /** Null if a late copy of the request on an abandoned path would do no harm. */

@@ -1,6 +1,6 @@
 /**
- * Where hosts' commands enter the cluster: stamps, splits and forwards them to the owners, and
- * answers. Public here means: to this module.
+ * The ingress: stamps and splits host commands, forwards them to the volumes' owners, and returns
+ * the results. Public types are internal to this module.
  */
 @NullMarked
 package io.ashlar.volume.ingress;

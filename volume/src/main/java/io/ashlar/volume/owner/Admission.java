@@ -12,40 +12,43 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits on the connections of one volume's hosts, and how it gets in: {@link VolumeFence}
- * decides, here is done what follows. Owned by the volume shard.
+ * Admits the parts queued on the connections of one volume's hosts. {@link VolumeFence} makes the
+ * decisions, and this class acts on them. Owned by the volume shard.
  */
 final class Admission {
-    /** The volume, as far as it lets in. */
+    /** The volume's side of admission. */
     interface Door {
         /** Whether anything may be admitted now. */
         boolean isOpen();
 
         VolumeRecord record();
 
-        /** If the verdict is pending, all hosts are advanced again once it is known. */
+        /**
+         * Checks the host's mapping. If the result is pending, all hosts are advanced again once it
+         * is known.
+         */
         MappingCheck.Verdict mapping(OwnedPart part);
 
-        /** Whether limits let a part in now; if not, its connection is called later. */
+        /** Whether the QoS limits allow the part now. If not, its connection is resumed later. */
         boolean pass(HostFence host, HostFence.Lane lane, OwnedPart part);
 
         void onAdmitted(OwnedPart part);
 
         void onRefused(OwnedPart part, Refusal reason);
 
-        /** Whether it lies in the volume, which may have become smaller since it came. */
+        /** Whether the part is within the volume, which may have shrunk since it arrived. */
         boolean isInside(OwnedPart part);
 
-        /** It does not, as far as the owner knows. */
+        /** Handles a part beyond the volume's end in the owner's view. */
         void onBeyond(OwnedPart part);
 
-        /** What keeps its sender from doing this now; null if nothing does. */
+        /** Returns the error that prevents the sender from executing the part now, or null. */
         @Nullable IoError obstacle(OwnedPart part);
 
-        /** That is in its way. */
+        /** Fails a part with that error. */
         void onForbidden(OwnedPart part, IoError obstacle);
 
-        /** A flush has reached the front; it is neither admitted nor refused yet. */
+        /** Handles a flush at the head of its queue, which is not yet admitted or rejected. */
         void onFlush(OwnedPart part);
     }
 
@@ -59,7 +62,7 @@ final class Admission {
         this.context = context;
     }
 
-    /** The host has answered a ping that the ingress sent when it held this tick. */
+    /** Handles a host's reply to a ping that the ingress sent while it held the given tick. */
     void onPong(ProcessId from, ToOwner.Pong pong) {
         HostFence host = fence.known(pong.host());
         if (host == null || pong.ownerIncarnation() != context.post().self().incarnation()) {
@@ -73,7 +76,7 @@ final class Admission {
         }
     }
 
-    /** Admits, refuses or leaves waiting what stands first on each connection of each host. */
+    /** Admits or rejects the first parts of every host's connections, as far as possible. */
     void advanceAll() {
         for (HostFence host : fence.hosts()) {
             advance(host);
@@ -81,13 +84,13 @@ final class Admission {
         }
     }
 
-    /** It is the turn of one of its connections. */
+    /** Resumes a host when it is the turn of one of its connections. */
     void call(HostFence host) {
         advance(host);
         fence.forgetIfIdle(host);
     }
 
-    /** The same for one host. */
+    /** Admits or rejects the first parts of one host's connections, as far as possible. */
     void advance(HostFence host) {
         boolean isMoving = door.isOpen();
         while (isMoving) {
@@ -165,7 +168,7 @@ final class Admission {
             }
             case DRAIN -> {
                 if (!lane.isDraining) {
-                    // The former association is fenced from here on, not only once it has drained.
+                    // Fence the previous association now, not only after it has drained.
                     lane.isDraining = true;
                     lane.drainNanos = context.clock().nanos();
                     lane.drained = host.undecidedOfOthers(part.from);

@@ -10,8 +10,8 @@ import io.ashlar.volume.VolumeCounters.Refusal;
 import io.ashlar.volume.wire.ToIngress;
 
 /**
- * What ingresses are told of the parts that a volume's owner has, and what is counted of them.
- * Owned by the volume shard.
+ * Sends a volume owner's replies to the ingresses, and keeps its statistics. Owned by the volume
+ * shard.
  */
 final class Answers {
     private final OwnedVolume volume;
@@ -25,7 +25,7 @@ final class Answers {
         this.statistics = context.statistics().of(volume.id);
     }
 
-    /** How many parts are here. */
+    /** Returns the number of parts that await a reply. */
     int owed() {
         return partCount;
     }
@@ -38,13 +38,13 @@ final class Answers {
         statistics.onIdle(false, context.clock().nanos());
     }
 
-    /** A part has come, and will be answered. */
+    /** Registers a received part. */
     void owe(OwnedPart part) {
         onDepth(partCount + 1);
         context.bytes().add(part);
     }
 
-    /** So many parts are here now; without any the volume is idle. */
+    /** Updates the queue depth. At 0, the volume is idle. */
     private void onDepth(int parts) {
         if (volume.isOwned() && (parts == 0 || partCount == 0)) {
             statistics.onIdle(parts == 0, context.clock().nanos());
@@ -53,20 +53,20 @@ final class Answers {
         statistics.onDepth(parts);
     }
 
-    /** It is decided, and held here no longer. */
+    /** Unregisters a completed part. */
     private void forget(OwnedPart part) {
         part.state = OwnedPart.State.DECIDED;
         onDepth(partCount - 1);
         context.bytes().remove(part);
     }
 
-    /** Its host may repeat it. */
+    /** Rejects a part, which its host may retry. */
     void refuse(OwnedPart part, Refusal reason) {
         context.counters().refused(volume.id, reason);
         answerRefused(part);
     }
 
-    /** The same, and nothing is counted. */
+    /** Rejects a part without counting a refusal. */
     void answerRefused(OwnedPart part) {
         answer(part, part.refused(volume.nextEpoch(), volume.isServing(), context.ticks().fresh()));
     }
@@ -75,7 +75,7 @@ final class Answers {
         answer(part, part.failed(error));
     }
 
-    /** Tells a part's ingress what became of it. */
+    /** Sends a part's result to its ingress. */
     void answer(OwnedPart part, ToIngress answer) {
         forget(part);
         if (answer instanceof ToIngress.PartDone) {
@@ -102,7 +102,7 @@ final class Answers {
     }
 
     private void send(ProcessId to, ToIngress message) {
-        // If no stream stands, the ingress hears of lost answers when the next one does.
+        // If no stream is established, the ingress is notified of lost replies on the next one.
         context.post().send(to.node(), message);
     }
 }

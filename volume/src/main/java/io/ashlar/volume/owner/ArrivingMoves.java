@@ -15,26 +15,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes that owners want to move to this process. What a former owner handed over is kept until
- * the view shows this process as the owner, and counts only if that very owner moved the volume, in
- * the very next access epoch; else it is as if nothing had been said. Ingresses whose view is ahead
- * of this one's send commands early; they are kept, too. Owned by the volume shard.
+ * Incoming planned moves. The state that the previous owner hands over is kept until the view shows
+ * this process as the owner. It is used only if that same owner moved the volume, at the very next
+ * access epoch, and is otherwise ignored. Commands from ingresses with a newer view arrive early,
+ * and are queued too. Owned by the volume shard.
  */
 final class ArrivingMoves {
-    /** Volumes at a time; what is more is not taken now. */
+    /** Maximum concurrent incoming moves. Further offers are ignored. */
     private static final int ARRIVALS_MAX = 256;
 
-    /** Parts of all volumes that came early. */
+    /** Maximum early parts, over all volumes. */
     private static final int EARLY_PARTS_MAX = 4_096;
 
-    /** A part that came before the view showed the volume here. */
+    /** A part that arrived before the view showed this process as the owner. */
     record Early(ProcessId from, ToOwner.Part part) {}
 
     private static final class Arrival {
         final ProcessId from;
         final Transfer.Offer offer;
 
-        /** Before anything that the former owner says of its tickets' ages. */
+        /** Precedes the moment at which the previous owner measures its tickets' ages. */
         final long offeredNanos;
 
         Transfer.@Nullable State state;
@@ -49,9 +49,9 @@ final class ArrivingMoves {
     }
 
     /**
-     * A volume has come.
+     * A completed incoming move.
      *
-     * @param former what the former owner's tickets are worth; null if nothing
+     * @param former validates the previous owner's tickets; null if they are not accepted
      */
     record Arrived(@Nullable FormerFence former, TakeOver takeOver, List<Early> early) {}
 
@@ -69,7 +69,7 @@ final class ArrivingMoves {
         boolean isOld =
                 former != null && former.from.equals(from) && former.offer.move() >= offer.move();
         if (isOld || (former == null && arrivals.size() >= ARRIVALS_MAX)) {
-            return; // no answer: the owner gives up, and nothing was held
+            return; // no reply: the owner times out without having held anything
         }
         if (former != null) {
             refuse(former);
@@ -98,9 +98,9 @@ final class ArrivingMoves {
     }
 
     /**
-     * Keeps a part whose ingress knows already that the volume is here.
+     * Queues a part from an ingress whose view already shows this process as the owner.
      *
-     * @return false if nothing speaks for that
+     * @return false if no matching move is in progress, or the queue is full
      */
     boolean keepEarly(ProcessId from, ToOwner.Part part, @Nullable VolumeRecord record) {
         Arrival arrival = arrivals.get(part.volume());
@@ -119,7 +119,7 @@ final class ArrivingMoves {
         return true;
     }
 
-    /** The view shows this process as a volume's owner. */
+    /** Called when the view shows this process as a volume's owner. */
     Arrived arrived(VolumeRecord record) {
         long now = context.clock().nanos();
         Arrival arrival = arrivals.remove(record.id());
@@ -146,7 +146,7 @@ final class ArrivingMoves {
         return new Arrived(former, new TakeOver(now, state, arrival.stateNanos), early);
     }
 
-    /** The volume has gone to somebody else: what came early goes back. */
+    /** Rejects the early parts of volumes that have gone to another owner. */
     void onView(ControlState view) {
         for (Arrival arrival : arrivals.values()) {
             VolumeRecord record = view.volumes().get(arrival.offer.volume());
@@ -160,7 +160,7 @@ final class ArrivingMoves {
         }
     }
 
-    /** Forgets what was handed over so long ago that all of its tickets are too old. */
+    /** Drops hand-overs whose tickets have all exceeded the age bound. */
     void onTimer() {
         long now = context.clock().nanos();
         long holdMax = context.settings().moves().holdMax().toNanos();

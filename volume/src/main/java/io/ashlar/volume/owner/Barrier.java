@@ -13,43 +13,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One volume stands still at its owner while its layers change (docs/protocol.md, "Barriers").
- * Owned by the volume shard.
+ * Quiesces a volume at its owner while its layers change (docs/protocol.md, "Barriers"). Owned by
+ * the volume shard.
  *
  * <pre>
  * DRAINING --drained--> HELD --the view shows other layers, or the change was refused--> OVER
  *     |                   |
- *     +-- too long        +-- too long: the volume is taken anew, so that a late change fails
+ *     +-- timeout         +-- timeout: the access epoch is raised, so that a late change fails
  * </pre>
  *
- * <p>What a snapshot shows must never change, so all that it will show is on stable storage first.
+ * <p>A snapshot's contents must never change, so all of its data is fsynced first.
  *
- * <p>If that layer was the last one of a move to another pool, the volume stands still until it is
- * there, which gives it another access epoch, or until the move is put off.
+ * <p>If the frozen layer is the last one of a pool move, the volume stays quiesced until the move
+ * completes, which raises its access epoch, or is postponed.
  *
- * <p>Until it has said that it holds, nobody can change anything by its access epoch. From then on
- * a change may be on its way, so it admits nothing before it knows the outcome.
+ * <p>No change can be submitted under this access epoch until the owner reports that it holds.
+ * After that, one may be in flight, so the owner admits nothing until it knows the outcome.
  */
 final class Barrier {
     private static final Logger LOG = LoggerFactory.getLogger(Barrier.class);
 
-    /** With so many layers more the last one of a move may take twice as long. */
+    /** The timeout for a pool move's last layer doubles after this many layers. */
     private static final int LAYERS_PER_DOUBLING = 4;
 
     private static final int DOUBLINGS_MAX = 4;
 
-    /** Who wants the layers to change. */
+    /** The requester of the layer change. */
     interface Asker {
-        /** How many of the volume's undecided parts are its own. */
+        /** Returns how many of the volume's in-flight parts belong to the requester. */
         int ownParts();
 
-        /** The volume stands still at this access epoch: the change may be asked for. */
+        /** The volume is quiesced at this access epoch, so the change may be submitted. */
         void onHeld(long accessEpoch);
 
-        /** It does not, and will not. */
+        /** The volume could not be quiesced. */
         void onProblem(String problem);
 
-        /** The view shows other layers, and the volume is about to go on. */
+        /** The view shows the new layers, and the volume is about to resume. */
         void onChanged();
     }
 
@@ -64,7 +64,7 @@ final class Barrier {
     private final Asker asker;
     private Phase phase = Phase.DRAINING;
 
-    /** Whether the view has shown other layers since it began. */
+    /** Whether the layers have changed since the barrier started. */
     private boolean hasOtherLayers;
 
     private Shard.@Nullable Cancellable timer;
@@ -90,7 +90,7 @@ final class Barrier {
         return asker instanceof BarrierRequest request && request.isOf(from, message.id());
     }
 
-    /** Something that was admitted is decided. */
+    /** Called when an admitted part completes. */
     void onDecided() {
         if (phase != Phase.DRAINING || force != null || volume.undecided() != asker.ownParts()) {
             return;
@@ -105,7 +105,7 @@ final class Barrier {
 
     private void onNotDrained() {
         end();
-        asker.onProblem("what its hosts have asked for is still under way");
+        asker.onProblem("its hosts' commands are still in flight");
     }
 
     private void onHeld() {
@@ -114,9 +114,9 @@ final class Barrier {
         asker.onHeld(volume.accessEpoch);
     }
 
-    /** Nobody knows what became of the change, and hosts cannot wait any longer. */
+    /** The outcome of the change is unknown, and hosts cannot wait any longer. */
     private void giveUp() {
-        LOG.warn("{}: its layers were to change, and have not in time", volume.id);
+        LOG.warn("{}: timed out waiting for the layer change", volume.id);
         if (context.rules().has(Rule.BARRIER_OUTCOME)) {
             volume.endHold();
             Retake.begin(volume, context, () -> phase == Phase.OVER);
@@ -126,8 +126,8 @@ final class Barrier {
     }
 
     /**
-     * The view has moved on. If it shows other layers the change was made, and new ones are written
-     * from here on.
+     * Handles a new view. If its layers differ, the change was applied, and writes go to the new
+     * layer from now on.
      */
     void onView(boolean showsOthers) {
         if (showsOthers && isMoving()) {
@@ -141,9 +141,8 @@ final class Barrier {
     }
 
     /**
-     * How long the last layer of a move to another pool may take: longer with each that has not
-     * been the last, or a volume would never arrive on a machine that is busy. Hosts are told BUSY
-     * meanwhile, and come again.
+     * Returns the timeout for the last layer of a pool move. It grows with each attempt, or a move
+     * would never finish on a busy machine. Hosts get BUSY meanwhile, and retry.
      */
     private Duration patience() {
         long tries = PoolMoves.layers(context.metadata().state(), volume.id) / LAYERS_PER_DOUBLING;
@@ -153,7 +152,10 @@ final class Barrier {
                 .multipliedBy(1L << Math.min(tries, DOUBLINGS_MAX));
     }
 
-    /** By the newest state: what it says of this access epoch is so for good. */
+    /**
+     * Whether the volume is held for a pool move. Uses the newest state, which is final for this
+     * access epoch.
+     */
     private boolean isMoving() {
         ControlState newest = context.metadata().state();
         VolumeRecord record = newest.volumes().get(volume.id);
@@ -162,12 +164,12 @@ final class Barrier {
                 && (record.pool() != volume.record().pool() || PoolMoves.isHeld(newest, record));
     }
 
-    /** The change was refused by the control plane, or never asked for. */
+    /** Called when the change was rejected by the control plane, or never submitted. */
     void onRelease() {
         end();
     }
 
-    /** The volume is not owned here any more at that access epoch. */
+    /** Called when this process no longer owns the volume at this access epoch. */
     void onDeposed() {
         phase = Phase.OVER;
         cancelTimer();

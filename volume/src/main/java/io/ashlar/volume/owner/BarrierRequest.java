@@ -5,10 +5,10 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.volume.wire.ToIngress;
 
 /**
- * Some node wants to change the layers of a volume, perhaps of others with it.
+ * A node's request to change the layers of a volume, possibly together with others.
  *
- * @param from the node's process
- * @param number by which it names this request
+ * @param from the requesting process
+ * @param number its id for this request
  */
 record BarrierRequest(OwnerContext context, VolumeId volume, ProcessId from, long number)
         implements Barrier.Asker {
@@ -33,7 +33,7 @@ record BarrierRequest(OwnerContext context, VolumeId volume, ProcessId from, lon
 
     @Override
     public void onChanged() {
-        // It has the outcome from the control plane.
+        // The requester gets the outcome from the control plane.
     }
 
     private void answer(long accessEpoch, String problem) {

@@ -13,8 +13,9 @@ import io.ashlar.volume.wire.ToOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How parts of commands get into a volume at its owner: what is refused at once, what waits in
- * {@link Admission}, and what is in the way of a part whose turn it is. Owned by the volume shard.
+ * Receives a volume's parts at its owner: rejects some immediately, queues the rest for {@link
+ * Admission}, and checks mappings, reservations and limits when their turn comes. Owned by the
+ * volume shard.
  */
 final class Entrance implements Admission.Door {
     private final OwnedVolume volume;
@@ -66,17 +67,17 @@ final class Entrance implements Admission.Door {
         return mappings;
     }
 
-    /** How many parts were admitted, the newest one's number. */
+    /** Returns the newest admission number. */
     long admissions() {
         return admissions;
     }
 
-    /** Numbers what is no part, and has its place among them. */
+    /** Allocates an admission number for a control request, to order it among the parts. */
     long number() {
         return ++admissions;
     }
 
-    /** Goes by the view's limits; whether they have changed. */
+    /** Applies the QoS limits of the current view. Returns whether they changed. */
     boolean readLimits() {
         QosSettings qos = context.metadata().state().qos();
         return turns.set(
@@ -125,9 +126,9 @@ final class Entrance implements Admission.Door {
     }
 
     /**
-     * Its ingress has looked, in another view than this one. If that is newer the volume has grown,
-     * and the host may know it; so this is no error of the host's, and it comes again. If that is
-     * older the volume has become smaller, and the ingress will know it then.
+     * The ingress checked the range against a different view. If that view is newer, the volume has
+     * grown and the host is right, so it retries. If it is older, the volume has shrunk, and the
+     * ingress will know that by the retry.
      */
     @Override
     public void onBeyond(OwnedPart part) {
@@ -170,7 +171,7 @@ final class Entrance implements Admission.Door {
 
     @Override
     public void onFlush(OwnedPart part) {
-        // It changes nothing, so that no sign of life is asked for.
+        // A flush changes no data, so it needs no ping.
         if (fence.verdict(part, Long.MAX_VALUE) == HostFence.Verdict.REFUSE) {
             answers.refuse(part, Refusal.TICKET);
             return;
@@ -189,7 +190,7 @@ final class Entrance implements Admission.Door {
         String port = part.message.initiatorPort();
         boolean isLeftToIt = ImportRecord.permits(context.metadata().state(), volume.id, port);
         if (ImportRecord.isImport(port)) {
-            // whoever has reserved or protected the volume cannot use it meanwhile
+            // a host that reserved or protected the volume cannot use it during the import
             return isLeftToIt ? null : IoError.RESERVATION_CONFLICT;
         }
         if ((!isLeftToIt && part.message.action().accessKind() != AccessKind.OTHER)

@@ -15,8 +15,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Installs a new owner's access epoch at every placement group of the volume's pool
- * (docs/protocol.md, "Access epochs"). Each confirms when all that it accepted under a lower epoch
- * is decided.
+ * (docs/protocol.md, "Access epochs"). Each group confirms once all writes that it accepted under a
+ * lower epoch have completed.
  */
 final class EpochInstall {
     private final VolumeRecord record;
@@ -54,7 +54,7 @@ final class EpochInstall {
         inFlight.clear();
     }
 
-    /** Who has confirmed it, in that order. */
+    /** Returns the confirmations, in arrival order. */
     List<FenceCertificate.Confirmation> confirmations() {
         return List.copyOf(confirmations);
     }

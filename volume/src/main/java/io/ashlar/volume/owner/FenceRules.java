@@ -5,33 +5,33 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The steps of docs/protocol.md, "Rules of volumes", that can be switched off, each, to prove that
- * the tests would notice. In brackets: their rule. All are on in production; only tests make
- * another one. A new rule is one line here, one question where it is kept, and one line in a list
- * of mutants.
+ * The rules of docs/protocol.md, "Rules of volumes", each of which the simulation can switch off to
+ * prove that the tests detect it. The heading is in parentheses. All are on in production. A new
+ * rule needs a constant here, one condition where it is enforced, and a mutant.
  *
- * @param off the rules that are not kept
+ * @param off the disabled rules
  */
 public record FenceRules(Set<Rule> off) {
-    /** What is kept, unless it is switched off. */
+    /** A rule, enforced unless switched off. */
     public enum Rule {
-        /** Who hears too few sends no sign of life, and moves no volume ("One owner"). */
+        /** An isolated node sends no tickets, and moves no volume ("One owner"). */
         DEAF_IS_SILENT,
-        /** Volumes are owned by who reaches the primaries of their groups ("Broken links"). */
+        /** A volume's owner must reach the primaries of its groups ("Broken links"). */
         LINKED_OWNERS,
         /** A new owner serves only when every group has its access epoch ("Access epochs"). */
         INSTALL,
-        /** An owner takes no tickets of before it began to serve ("Changes of path"). */
+        /** An owner accepts no ticket issued before it started serving ("Changes of path"). */
         TICK_EPOCH,
         /**
-         * A ticket is newer than the host's last admission by any other ingress ("Changes of
-         * path").
+         * A ticket must be newer than the host's last admission through any other ingress ("Changes
+         * of path").
          */
         TICK_SWITCH,
-        /** A command's ticket is of when its receive queue was last seen empty ("Tickets"). */
+        /** A command's ticket dates from when its receive queue was last seen empty ("Tickets"). */
         TICK_EMPTY,
         /**
-         * A connection answered a ping since the host was admitted elsewhere ("Changes of path").
+         * A connection must have answered a ping since the host was last admitted elsewhere
+         * ("Changes of path").
          */
         PING,
         /**
@@ -40,70 +40,76 @@ public record FenceRules(Set<Rule> off) {
         ROUND_TRIP,
         /** A node orders the writes of a host's associations with it ("Paths through one node"). */
         SAME_NODE_ORDER,
-        /** At a switch, what came by other ingresses is decided first ("Changes of path"). */
+        /** On a path switch, parts from other ingresses complete first ("Changes of path"). */
         DRAIN,
         /** An abort counts as an admission ("Changes of path"). */
         ABORT_MARK,
-        /** An abort is answered when what it covers is decided ("Aborts"). */
+        /** An abort completes only when the parts that it covers have ("Aborts"). */
         ABORT_WAITS,
-        /** A refused command goes back to the host ("No repetition for hosts"). */
+        /** A rejected command is returned to the host ("No retries for hosts"). */
         NO_RESUBMIT,
-        /** An abort is answered by an owner that was still the owner after it. */
+        /** An owner confirms an abort only if it was still the owner afterwards. */
         PROOF,
-        /** A login is answered when the association that it replaces is fenced ("Sessions"). */
+        /** A login completes only when the association that it replaces is fenced ("Sessions"). */
         LOGIN_FENCES,
-        /** Tickets are handed over once nothing is admitted or aborted any more ("Moves"). */
+        /** Tickets are handed over only after admissions and aborts have stopped ("Moves"). */
         HAND_OVER_FROZEN,
-        /** Handed-over tickets count at the very next access epoch, after that very owner. */
+        /**
+         * Handed-over tickets are valid only at the next access epoch, directly after that owner.
+         */
         HAND_OVER_EPOCH,
-        /** Marks of the former owner bind its tickets at the new one. */
+        /** The previous owner's marks still apply to its tickets at the new owner. */
         HAND_OVER_MARKS,
-        /** Handed-over tickets count less than any admission or abort by the new owner. */
+        /** Handed-over tickets are older than any admission or abort at the new owner. */
         HAND_OVER_ORDER,
-        /** Handed-over tickets age ("Tickets"). */
+        /** The age bound applies to handed-over tickets ("Tickets"). */
         HAND_OVER_AGE,
-        /**
-         * While nobody knows what became of a move its former owner admits nothing ("Access
-         * epochs").
-         */
+        /** An owner admits nothing while the outcome of its move is unknown ("Access epochs"). */
         MOVE_OUTCOME,
-        /** A part that is sent on to a new owner keeps its ticket ("No repetition for hosts"). */
+        /** A part that is forwarded to a new owner keeps its ticket ("No retries for hosts"). */
         FORWARD_STAMP,
-        /** A volume's layers change when all that was admitted is decided ("Barriers"). */
+        /** A volume's layers change only after all admitted parts have completed ("Barriers"). */
         BARRIER_DRAIN,
-        /** What it has acknowledged is on stable storage then, whatever it promises (ADR 19). */
-        BARRIER_FORCES,
         /**
-         * While nobody knows whether its layers have changed an owner admits nothing ("Barriers").
+         * Acknowledged writes are fsynced before a layer change, whatever the volume's durability
+         * (ADR 19).
          */
+        BARRIER_FORCES,
+        /** An owner admits nothing while the outcome of a layer change is unknown ("Barriers"). */
         BARRIER_OUTCOME,
         /**
-         * An owner that froze the last layer of a move holds until the volume is there (ADR 18).
+         * An owner that froze the last layer of a pool move holds until the move completes (ADR
+         * 18).
          */
         MOVE_HELD,
-        /** What lies beyond the volume, as the owner knows it, waits for its view ("Sizes"). */
+        /** A part beyond the volume's end in the owner's view is retried, not failed ("Sizes"). */
         GROWTH_AWAITED,
-        /** What waited while a volume became smaller may lie beyond its end now ("Sizes"). */
+        /** A queued part's range is checked again, since the volume may have shrunk ("Sizes"). */
         SHRINK_SEEN,
         /**
-         * Reservations are checked at admission, whichever node a command came by ("Reservations").
+         * Reservations are checked at admission, for commands from every ingress ("Reservations").
          */
         RESERVATION_CHECK,
-        /** A change of reservations is answered when the owner's view shows it ("Reservations"). */
+        /** A reservation change completes only once it is in the owner's view ("Reservations"). */
         RESERVATION_SHOWN,
-        /** ... and when nothing that it forbids is under way any more ("Reservations"). */
+        /**
+         * A reservation change completes only once no part that it forbids is in flight
+         * ("Reservations").
+         */
         RESERVATION_DRAIN,
-        /** Nothing is written while the volume is protected, whoever sends it ("Reservations"). */
+        /** No host can write while the volume is write-protected ("Reservations"). */
         PROTECTION_CHECK,
         /** The owner admits only hosts that are mapped in its own view ("Mappings"). */
         MAPPING_CHECK,
         /** An unmap is confirmed only by an owner whose view includes it ("Mappings"). */
         UNMAP_READ_INDEX,
-        /** An unmap is confirmed only when the host's admitted parts are decided ("Mappings"). */
+        /**
+         * An unmap is confirmed only when the host's admitted parts have completed ("Mappings").
+         */
         UNMAP_DRAIN
     }
 
-    /** What runs in production. */
+    /** The production rules. */
     public static final FenceRules ALL = new FenceRules(EnumSet.noneOf(Rule.class));
 
     public FenceRules {
@@ -112,19 +118,19 @@ public record FenceRules(Set<Rule> off) {
         off = Collections.unmodifiableSet(copy);
     }
 
-    /** All but these; for tests. */
+    /** Returns all rules except these. For tests. */
     public static FenceRules without(Rule first, Rule... others) {
         return new FenceRules(EnumSet.of(first, others));
     }
 
-    /** Also without these. */
+    /** Returns a copy with these rules also disabled. */
     public FenceRules andWithout(Rule first, Rule... others) {
         EnumSet<Rule> both = EnumSet.of(first, others);
         both.addAll(off);
         return new FenceRules(both);
     }
 
-    /** Whether the rule is kept. */
+    /** Whether the rule is enabled. */
     public boolean has(Rule rule) {
         return !off.contains(rule);
     }

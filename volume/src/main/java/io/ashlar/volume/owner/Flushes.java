@@ -11,9 +11,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushes of one volume that were admitted: each is answered when all writes of its host that were
- * admitted before it are decided, and so on stable storage; or forced there then, if the volume's
- * durability is such.
+ * A volume's admitted flushes. Each completes once all of its host's earlier writes have, and are
+ * therefore durable. For a volume with a write cache, the groups are fsynced first.
  */
 final class Flushes {
     private final PartIssuer issuer;
@@ -22,14 +21,14 @@ final class Flushes {
     private final Runnable onForced;
     private final List<OwnedPart> waiting = new ArrayList<>();
 
-    /** Those of them that the present force covers: they were ready when it began. */
+    /** The flushes that the running fsync covers: those that were ready when it started. */
     private List<OwnedPart> forcing = List.of();
 
     private @Nullable LogForce force;
 
     /**
-     * @param forces makes a force that tells when it is done
-     * @param onForced called when flushes were answered by that
+     * @param forces creates an fsync of the volume's groups, with a completion callback
+     * @param onForced called after an fsync has completed flushes
      */
     Flushes(
             PartIssuer issuer,
@@ -51,7 +50,7 @@ final class Flushes {
         return waiting.size();
     }
 
-    /** Something was decided. */
+    /** Completes the flushes that are ready. Called when a part completes. */
     void answerReady() {
         if (waiting.isEmpty() || force != null) {
             return;
@@ -89,7 +88,7 @@ final class Flushes {
         return true;
     }
 
-    /** Takes out those that a request covers. */
+    /** Removes and returns the flushes that a control request covers. */
     Collection<OwnedPart> take(PendingControl control) {
         List<OwnedPart> taken = new ArrayList<>();
         for (OwnedPart flush : List.copyOf(waiting)) {
@@ -101,7 +100,7 @@ final class Flushes {
         return taken;
     }
 
-    /** Takes out all. */
+    /** Removes and returns all flushes. */
     Collection<OwnedPart> takeAll() {
         List<OwnedPart> taken = List.copyOf(waiting);
         waiting.clear();

@@ -9,13 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A host formats a volume: its owner stands still, and one command of Raft gives it a new layer
- * with nothing beneath. Owned by the volume shard.
+ * A host's format of a volume: the owner quiesces it, and one Raft command gives it a new, empty
+ * layer stack. Owned by the volume shard.
  *
- * <p>It is admitted, fenced and waited for as a write to every block would be, so a copy that comes
- * late by an old path is refused. Once admitted it is done while the volume stands still, or never:
- * the command holds for this access epoch and the layer at which the owner holds, and a volume
- * whose outcome nobody knows is taken anew before anything else is admitted.
+ * <p>A format is admitted, fenced and drained like a write to every block, so a late duplicate on
+ * an old path is rejected. Once admitted, it takes effect while the volume is quiesced or never.
+ * The command is conditional on the access epoch and the current layer, and after an unknown
+ * outcome the owner raises the epoch before admitting anything else.
  */
 final class Format implements Barrier.Asker {
     private static final Logger LOG = LoggerFactory.getLogger(Format.class);
@@ -27,7 +27,7 @@ final class Format implements Barrier.Asker {
     private final Barrier barrier;
 
     /**
-     * @param part that asks for it; it is issued, and decided here
+     * @param part the format request, already issued; this class completes it
      */
     Format(OwnedVolume volume, OwnerContext context, PartIssuer issuer, OwnedPart part) {
         this.volume = volume;
@@ -41,7 +41,7 @@ final class Format implements Barrier.Asker {
         return barrier;
     }
 
-    /** All that was admitted has to be decided but this. */
+    /** The format itself is the only part that may remain in flight. */
     @Override
     public int ownParts() {
         return 1;
@@ -76,7 +76,7 @@ final class Format implements Barrier.Asker {
             barrier.onRelease();
             decide(part.failed(IoError.FENCED));
         }
-        // If it was applied, the view shows it; if nobody knows, the barrier runs out.
+        // An applied command shows up in the view. After an unknown outcome, the barrier times out.
     }
 
     @Override

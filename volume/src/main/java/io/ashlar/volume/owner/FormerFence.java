@@ -9,15 +9,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What the owner before this one handed over: its tickets, and what they must be newer than
- * (docs/protocol.md, "Moves"). It stands still, since the former owner admitted and aborted nothing
- * more. So it says exactly what the former owner would have said of a command at that moment, and
- * the new owner asks it only as long as it has itself done nothing that the command must be newer
+ * The previous owner's fence state after a planned move: its ticks, and the marks that its tickets
+ * must exceed (docs/protocol.md, "Moves"). The state is final, since that owner had stopped
+ * admitting and aborting. It therefore gives the decision that the previous owner would have made,
+ * and the new owner uses it only until it has itself done something that the command must be newer
  * than.
  *
- * <p>Clocks are not shared. Ages count from the moment at which this node heard of the move, which
- * is before they were taken; ticks that the former owner issued later count as old as the last one
- * that it told of. Both err to "too old".
+ * <p>Clocks are not shared. Ages count from when this node received the offer, which precedes their
+ * measurement. Ticks issued later count as being as old as the last one listed. Both err towards
+ * "too old".
  */
 final class FormerFence {
     private final ProcessId issuer;
@@ -29,7 +29,7 @@ final class FormerFence {
     private final FenceRules rules;
 
     /**
-     * @param sinceNanos a moment of this node before the former owner took the ages
+     * @param sinceNanos a local time before the previous owner measured the ages
      */
     FormerFence(
             ProcessId issuer,
@@ -52,8 +52,8 @@ final class FormerFence {
     }
 
     /**
-     * Whether the former owner's ticket is newer than all that it must be newer than. What the host
-     * did by other paths counts where it answers no pings; else one will tell.
+     * Whether the previous owner's ticket is newer than all relevant marks. The host's activity on
+     * other paths counts only if it answers no pings; otherwise a ping decides.
      */
     boolean isNewEnough(String host, ProcessId ingress, Stamp stamp) {
         long tick = stamp.orderTick();
@@ -66,7 +66,7 @@ final class FormerFence {
                                         || tick > markOfOthers(host, ingress))));
     }
 
-    /** Whether the connection was alive after the host was last admitted elsewhere. */
+    /** Whether the connection completed a round trip after the host was last admitted elsewhere. */
     boolean isProven(String host, ProcessId ingress, Stamp stamp) {
         long since = Math.max(handOver.servedAt(), handOver.floorAt());
         return stamp.issuer().equals(issuer)
@@ -78,7 +78,7 @@ final class FormerFence {
         return marks == null ? 0 : marks.ofOthers(ingress);
     }
 
-    /** Whether the ticket was issued within the age bound. Errs to no. */
+    /** Whether the ticket was issued within the age bound. False if in doubt. */
     boolean isYoung(Stamp stamp) {
         if (!rules.has(Rule.HAND_OVER_AGE)) {
             return true;

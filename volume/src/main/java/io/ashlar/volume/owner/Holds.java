@@ -7,13 +7,13 @@ import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
 
-/** Whether the reservations of a volume let somebody do something. */
+/** Checks an access against a volume's reservations. */
 public final class Holds {
     private Holds() {}
 
     /**
-     * @param session what the asker's session is known by; a reservation of SPC-2 that is of a
-     *     process that is gone holds no more
+     * @param session the requester's session. An SPC-2 reservation of a process that has since
+     *     restarted is ignored
      */
     public static boolean permit(
             ControlState view,

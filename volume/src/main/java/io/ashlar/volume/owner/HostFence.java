@@ -13,39 +13,39 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the owner of a volume knows about one host under one access epoch: by which ingress
- * processes it was admitted, when last, and what of that is undecided. Decides whether a command
- * may be admitted (docs/protocol.md, "Changes of path").
+ * An owner's state for one host under one access epoch: the ingress processes through which it was
+ * admitted, when, and which of its parts are in flight. Decides whether a command may be admitted
+ * (docs/protocol.md, "Changes of path").
  *
- * <p>An ingress is a process, not a node: what a former process of the same node sent must pass as
- * a change of path.
+ * <p>An ingress is a process, not a node: commands from an earlier process on the same node count
+ * as coming from another path.
  */
 final class HostFence {
-    /** In place of the tick of a ping, for a host that answers none. */
+    /** Replaces the ping tick for a host that answers no pings. */
     static final long NO_PINGS = -1;
 
-    /** Ingress processes that are remembered; the rest is kept as one floor. */
+    /** Maximum ingress processes tracked individually. Older ones are merged into a floor. */
     private static final int MARKS_MAX = 64;
 
-    /** Longest that other paths wait for one whose turn it is. */
+    /** How long other paths wait for the path whose turn it is. */
     private static final long TURN_NANOS = 100_000_000;
 
-    /** What may be done with a command. */
+    /** The decision for a command. */
     enum Verdict {
         ADMIT,
         /** Its connection must answer a ping first. */
         PING,
-        /** What came by other ingresses must be decided first. */
+        /** The parts from other ingresses must complete first. */
         DRAIN,
-        /** Back to the host. */
+        /** Return it to the host. */
         REFUSE
     }
 
-    /** Commands of one connection that wait, in their order. */
+    /** The queued parts of one connection, in order. */
     static final class Lane {
         final Deque<OwnedPart> waiting = new ArrayDeque<>();
 
-        /** The ticket that went out with the last ping; 0 if none did. */
+        /** The tick sent with the last ping, or 0. */
         long pingTick;
 
         long pingNanos;
@@ -55,15 +55,18 @@ final class HostFence {
 
         boolean isDraining;
 
-        /** The fence would admit the first part; it waits for limits. See {@link VolumeTurns}. */
+        /**
+         * Whether the first part has passed the fence and is waiting for QoS limits. See {@link
+         * VolumeTurns}.
+         */
         boolean isInTurn;
 
-        /** Once it has drained: since when, and what it waited for. */
+        /** When the drain started, and how many parts it waited for. */
         long drainNanos;
 
         int drained;
 
-        /** Whether the host is to answer a ping before anything is admitted. */
+        /** Whether a ping is outstanding. */
         boolean isPinged() {
             return pingTick > provenTick;
         }
@@ -85,10 +88,10 @@ final class HostFence {
     private long floor;
     private int undecided;
 
-    /** By which it was admitted last under this owner. */
+    /** The ingress of the host's last admission at this owner. */
     @Nullable ProcessId lastIngress;
 
-    /** What comes next by this one is to be admitted before anything by others; null if any is. */
+    /** The ingress whose next part must be admitted before any other's, or null. */
     private @Nullable ProcessId turn;
 
     private long turnEndNanos;
@@ -99,15 +102,15 @@ final class HostFence {
     }
 
     /**
-     * Where there are pings, one that was answered after the last admission elsewhere stands for a
-     * ticket from after it, also for a command that had come before: whoever answers has neither
-     * aborted it nor closed the connection, so has not sent it by another path.
+     * Decides on a command. If the host answers pings, a ping answered after its last admission
+     * elsewhere is as good as a newer ticket, even for a command that arrived earlier: a host that
+     * answers has neither aborted the command nor closed the connection, and so has not resent it
+     * on another path.
      *
      * @param tick the command's ticket, issued by this process
-     * @param provenTick newest tick of a ping that was answered on its connection; {@link
-     *     #NO_PINGS} if its host answers none
-     * @param servedAt tick at which the owner began to serve
-     * @param resetAt tick of the volume's last reset
+     * @param provenTick the newest tick of a ping answered on its connection, or {@link #NO_PINGS}
+     * @param servedAt the tick at which the owner started serving
+     * @param resetAt the tick of the volume's last reset
      */
     Verdict verdict(ProcessId ingress, long tick, long provenTick, long servedAt, long resetAt) {
         if ((rules.has(Rule.TICK_EPOCH) && tick <= servedAt) || tick <= resetAt) {
@@ -128,9 +131,8 @@ final class HostFence {
     }
 
     /**
-     * The host is alive by this path, but was admitted by another one before it could say so.
-     * Others wait now until this path has had its turn, or a path in steady use would shut it out
-     * for ever.
+     * Gives priority to a path whose ping reply was overtaken by an admission on another path.
+     * Otherwise a busy path would starve it.
      */
     void giveTurn(ProcessId ingress, long now) {
         if (turn == null || now - turnEndNanos >= 0) {
@@ -139,12 +141,12 @@ final class HostFence {
         }
     }
 
-    /** Whether something may be admitted by this path now, as far as turns go. */
+    /** Whether no other path has priority. */
     boolean hasTurn(ProcessId ingress, long now) {
         return turn == null || turn.equals(ingress) || now - turnEndNanos >= 0;
     }
 
-    /** The tick of the last admission or abort by any other ingress. */
+    /** Returns the tick of the last admission or abort through any other ingress. */
     long markOfOthers(ProcessId ingress) {
         long newest = floor;
         for (Map.Entry<ProcessId, Long> mark : marks.entrySet()) {
@@ -155,7 +157,7 @@ final class HostFence {
         return newest;
     }
 
-    /** The tick of the last admission or abort. */
+    /** Returns the tick of the last admission or abort. */
     long newestMark() {
         long newest = floor;
         for (long mark : marks.values()) {
@@ -164,7 +166,7 @@ final class HostFence {
         return newest;
     }
 
-    /** Notes an admission or an abort. */
+    /** Records an admission or an abort. */
     void mark(ProcessId ingress, long tick) {
         marks.merge(ingress, tick, Math::max);
         if (marks.size() > MARKS_MAX) {
@@ -179,7 +181,7 @@ final class HostFence {
         }
     }
 
-    /** What a successor must know; null if there is nothing. */
+    /** Returns the marks to hand over to the next owner, or null if there are none. */
     HandOver.@Nullable HostMarks marks() {
         ProcessId newest = null;
         for (Map.Entry<ProcessId, Long> mark : marks.entrySet()) {
@@ -192,7 +194,7 @@ final class HostFence {
                 : new HandOver.HostMarks(name, newest, newestMark(), markOfOthers(newest));
     }
 
-    /** The same host under a later access epoch of the same process: nothing of it is here yet. */
+    /** Returns this host's state for a later access epoch of the same process, with no parts. */
     HostFence successor() {
         HostFence successor = new HostFence(name, rules);
         successor.marks.putAll(marks);
@@ -201,12 +203,15 @@ final class HostFence {
         return successor;
     }
 
-    /** Whether it was admitted last by another ingress. */
+    /** Whether the host's last admission was through another ingress. */
     boolean isSwitch(ProcessId ingress) {
         return lastIngress != null && !ingress.equals(lastIngress);
     }
 
-    /** Of the switch to this ingress, before {@link #lastIngress} is changed. */
+    /**
+     * Builds the certificate of a switch to this ingress. Must be called before {@link
+     * #lastIngress} is updated.
+     */
     FenceCertificate certificate(
             VolumeRecord volume, ProcessId ingress, long mark, Lane lane, long now) {
         ProcessId before = lastIngress == null ? ingress : lastIngress;
@@ -222,7 +227,7 @@ final class HostFence {
                 now);
     }
 
-    /** How much of what came by other ingresses is undecided. */
+    /** Returns the number of in-flight parts from other ingresses. */
     int undecidedOfOthers(ProcessId ingress) {
         return undecided - admitted.getOrDefault(ingress, 0);
     }

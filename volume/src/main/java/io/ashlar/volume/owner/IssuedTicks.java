@@ -6,19 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * This node's tick counter as owner: what its tickets are numbered with (docs/protocol.md,
- * "Tickets"). Its loops share it. Safe for use by any thread.
+ * This node's tick counter as owner, which numbers its tickets (docs/protocol.md, "Tickets").
+ * Shared by its loops. Thread-safe.
  */
 public final class IssuedTicks {
     private static final int ISSUED_MAX = HandOver.AGES_MAX;
 
-    /** When ticks were issued, thinned out, oldest first. Nobody changes it. */
+    /** An immutable, thinned list of ticks and their issue times, oldest first. */
     private record Issued(long[] ticks, long[] nanos) {
         int count() {
             return ticks.length;
         }
 
-        /** With one more at the end; the oldest gives way if it is full. */
+        /** Returns a copy with one more entry, dropping the oldest if it is full. */
         Issued with(long tick, long now) {
             int kept = Math.min(count(), ISSUED_MAX - 1);
             long[] newTicks = new long[kept + 1];
@@ -40,30 +40,30 @@ public final class IssuedTicks {
     public IssuedTicks(Clock clock, long ageMaxNanos) {
         this.clock = clock;
         this.ageMaxNanos = ageMaxNanos;
-        // The list must reach back past the age bound; each entry may be replaced by an older one.
+        // The list must cover more than the age bound, even though a lookup may use an older entry.
         this.spacingNanos = ageMaxNanos / (ISSUED_MAX / 2);
         advance();
     }
 
-    /** The newest tick. */
     public long current() {
         return current;
     }
 
-    /** Issues another tick. */
+    /** Issues the next tick. */
     public synchronized void advance() {
         long next = current + 1;
         long now = clock.nanos();
         Issued before = issued;
         int count = before.count();
-        // Else its age counts from the entry before: older than it is, which is safe.
+        // Otherwise the tick's age counts from the previous entry, which overestimates it and is
+        // safe.
         if (count == 0 || now - before.nanos()[count - 1] >= spacingNanos) {
             issued = before.with(next, now);
         }
         current = next;
     }
 
-    /** When ticks were issued, by their age now, oldest first; thinned out to the safe side. */
+    /** Returns the current ages of the listed ticks, oldest first. */
     List<HandOver.Age> ages() {
         Issued known = issued;
         long now = clock.nanos();
@@ -74,7 +74,7 @@ public final class IssuedTicks {
         return ages;
     }
 
-    /** Whether the tick was issued within the age bound. Errs to no. */
+    /** Whether the tick was issued within the age bound. False if in doubt. */
     boolean isYoung(long tick) {
         if (tick <= 0 || tick > current) {
             return false;

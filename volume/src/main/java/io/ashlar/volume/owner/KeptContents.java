@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whether what was kept of a volume last (ADR 15) is still what some ranges hold. So hosts that ask
- * for thousands of tokens while their source stands still share one. Known by the chunks that were
- * written since; what is not known counts as written. Owned by the volume shard.
+ * Tracks whether a volume's newest copy point (ADR 15) is still current for some ranges, so that
+ * thousands of token requests for an unchanged source share one copy point. Records the chunks
+ * written since; if that is unknown, all count as written. Owned by the volume shard.
  */
 final class KeptContents {
-    /** Chunks written that are remembered; with more, all count as written. */
+    /** Maximum written chunks tracked. Beyond this, all count as written. */
     private static final int WRITTEN_MAX = 4096;
 
     /**
-     * Nothing older is given again: what is given lasts for {@link CopyPoint#LIFETIME_SECONDS} from
-     * then, and a minute is left for clocks and views that lag.
+     * An older copy point is not reused: each token must last {@link CopyPoint#LIFETIME_SECONDS},
+     * plus a minute for lagging clocks and views.
      */
     private static final long AGE_MAX_NANOS =
             CopyPointRecord.KEPT
@@ -38,9 +38,9 @@ final class KeptContents {
     }
 
     /**
-     * Another layer is written from here on.
+     * Called when a new layer is opened.
      *
-     * @param isQuiet whether all that was admitted before is decided, and lies below it
+     * @param isQuiet whether all earlier admitted writes had completed, and so are in older layers
      */
     void onLayer(boolean isQuiet, long nowNanos) {
         written.clear();
@@ -48,7 +48,7 @@ final class KeptContents {
         openedNanos = nowNanos;
     }
 
-    /** A write is admitted. */
+    /** Records an admitted write. */
     void onWrite(long chunk) {
         if (isKnown) {
             written.add(chunk);
@@ -59,7 +59,7 @@ final class KeptContents {
         }
     }
 
-    /** The layer that shows what these ranges hold now, or 0. */
+    /** Returns the layer of a copy point that has these ranges' current contents, or 0. */
     long find(VolumeRecord volume, List<ByteRange> ranges, long nowNanos) {
         long last = volume.layer() - 1;
         CopyPointRecord point = volume.layers().copyPoints().get(last);

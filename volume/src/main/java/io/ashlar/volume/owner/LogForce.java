@@ -12,9 +12,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * Has all placement groups of a volume put on stable storage what they have acknowledged, this
- * owner's writes and those of owners before it (docs/protocol.md, "Durability"). Owned by the
- * volume shard.
+ * Fsyncs all of a volume's placement groups, making the acknowledged writes of this owner and
+ * earlier ones durable (docs/protocol.md, "Durability"). Owned by the volume shard.
  */
 final class LogForce {
     private final VolumeRecord record;
@@ -27,8 +26,8 @@ final class LogForce {
     private boolean isOver;
 
     /**
-     * @param onForced called when all is done; never, if a group knows a higher access epoch
-     * @param onFenced gets that epoch
+     * @param onForced called on completion; never if a group has a higher access epoch
+     * @param onFenced receives that epoch
      */
     LogForce(
             VolumeRecord record,
@@ -43,13 +42,17 @@ final class LogForce {
         this.onFenced = onFenced;
     }
 
-    /** Whether a volume acknowledges what is not on stable storage yet. */
+    /** Whether the volume acknowledges writes before they are fsynced. */
     static boolean isNeeded(VolumeRecord record) {
         return record.traits().durability() == Durability.REPLICATED;
     }
 
     void start() {
-        left = (int) Math.min(pool.pgCount(), record.chunkCount()); // chunks follow each other
+        left =
+                (int)
+                        Math.min(
+                                pool.pgCount(),
+                                record.chunkCount()); // consecutive chunks are in distinct groups
         for (int chunk = 0, all = left; chunk < all && !isOver; chunk++) {
             send(record.placementGroup(chunk, pool));
         }

@@ -1,30 +1,30 @@
 package io.ashlar.volume.owner;
 
 /**
- * What the volumes of one loop take of a pool's limits: together with those of the other loops no
- * more than the node's share, and while those wait no more than by the number of volumes that do.
+ * One loop's use of a pool's QoS limits. All loops together are limited to the node's share. While
+ * other loops are waiting too, each gets a part proportional to its number of waiting volumes.
  * Owned by the loop.
  */
 final class LoopQuota {
     private final PoolQuota node;
 
-    /** Counts only while volumes of other loops wait. */
+    /** Applies only while volumes of other loops are waiting. */
     private final Quota part = new Quota();
 
-    /** How many volumes of this loop wait, for this or for limits of their own. */
+    /** The number of this loop's volumes that are throttled, by the pool's limits or their own. */
     private int waiting;
 
     LoopQuota(PoolQuota node) {
         this.node = node;
     }
 
-    /** A volume begins to wait. */
+    /** Called when a volume starts waiting. */
     void enter() {
         waiting++;
         node.waiting().incrementAndGet();
     }
 
-    /** A volume waits no more. */
+    /** Called when a volume stops waiting. */
     void leave() {
         waiting--;
         node.waiting().decrementAndGet();
@@ -34,7 +34,10 @@ final class LoopQuota {
         return node.waiting().get() > waiting;
     }
 
-    /** Takes a new part by how many wait now. Call it when those of this loop are due. */
+    /**
+     * Recomputes this loop's part from the numbers of waiting volumes. Called before its volumes
+     * are resumed.
+     */
     void divide(long now) {
         if (isShared()) {
             double share = Math.max(1, waiting) / (double) Math.max(1, node.waiting().get());
@@ -43,7 +46,7 @@ final class LoopQuota {
         }
     }
 
-    /** Whether a volume must not go before others. */
+    /** Whether other volumes are already waiting for the pool's limits. */
     boolean isAwaited() {
         return node.waiting().get() > 0 && node.quota().isLimited();
     }
@@ -57,7 +60,7 @@ final class LoopQuota {
         return isShared() ? Math.max(forNode, part.waitNanos(one, now)) : forNode;
     }
 
-    /** In how long so many parts like this one pass, with all volumes that wait. */
+    /** Returns how long this many such parts take to pass, shared with all waiting volumes. */
     long nanosFor(OwnedPart one, long count) {
         return node.quota().nanosFor(one, count * Math.max(1, node.waiting().get()));
     }

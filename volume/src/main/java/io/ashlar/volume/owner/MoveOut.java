@@ -17,22 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A planned move of one volume, at the owner that gives it away (docs/protocol.md, "Moves"). Owned
- * by the volume shard.
+ * A planned move of one volume, at its current owner (docs/protocol.md, "Moves"). Owned by the
+ * volume shard.
  *
  * <pre>
  * OFFERED --Ready--> DRAINING --drained--> HANDED_OVER --Taken--> COMMITTING --the view shows it--> OVER
  *    |                  |                       |                     |
- *    +------------------+--- too long: as if ---+                     +-- too long, or unknown:
- *                            nothing had been                             given up in the log
+ *    +------------------+--- timeout: the owner +                     +-- timeout, or unknown:
+ *                            resumes                                      the epoch is raised
  * </pre>
  *
- * <p>Until the command for the control plane has gone out the owner can go on at any moment: what
- * it handed over is worth nothing without that command, and another attempt replaces it. Once it
- * has gone out nobody knows whether it will be applied, until it is answered or the access epoch
- * has changed. Meanwhile this owner admits nothing. If that takes too long it takes the volume from
- * itself, at the next access epoch: either that is applied, and then the move never will be, or the
- * move was first.
+ * <p>The owner can resume at any time until it submits the Raft command: the handed-over state has
+ * no effect without that command, and a later attempt replaces it. After submission, the outcome is
+ * unknown until the command is answered or the access epoch changes, and the owner admits nothing
+ * meanwhile. On a timeout, it takes the volume over from itself at the next access epoch. Either
+ * that applies first and the move never will, or the move has already applied.
  */
 final class MoveOut {
     private static final Logger LOG = LoggerFactory.getLogger(MoveOut.class);
@@ -60,8 +59,8 @@ final class MoveOut {
     private Shard.@Nullable Cancellable timer;
 
     /**
-     * @param number of this move, higher than all of before in this process
-     * @param done told once what became of it
+     * @param number the move's id, higher than all earlier ones in this process
+     * @param done called once, with the result
      */
     MoveOut(
             OwnedVolume volume,
@@ -82,13 +81,13 @@ final class MoveOut {
 
     void start() {
         LOG.info(
-                "{} at access epoch {} is to move to {} ({})",
+                "{} at access epoch {} is moving to {} ({})",
                 volume.id,
                 volume.accessEpoch,
                 target,
                 cause);
         if (!send(new Transfer.Offer(volume.id, volume.accessEpoch, number))) {
-            fail(Code.NOT_READY, "no connection to it stands");
+            fail(Code.NOT_READY, "there is no connection to it");
             return;
         }
         after(settings.offerMax(), () -> fail(Code.NOT_READY, "it does not answer"));
@@ -108,11 +107,11 @@ final class MoveOut {
         volume.hold();
         after(
                 settings.drainMax(),
-                () -> fail(Code.NOT_DRAINED, "what was admitted is still under way"));
+                () -> fail(Code.NOT_DRAINED, "admitted commands are still in flight"));
         onDecided();
     }
 
-    /** Something that was admitted is decided. */
+    /** Called when an admitted part completes. */
     void onDecided() {
         if (phase == Phase.DRAINING && volume.undecided() == 0) {
             handOver();
@@ -141,7 +140,7 @@ final class MoveOut {
                                         .handOver(
                                                 volume.traffic().nextDwellNanos(now, isImplicit))));
         if (isSent) {
-            after(holdLeft(), () -> fail(Code.NOT_READY, "it does not confirm what it was told"));
+            after(holdLeft(), () -> fail(Code.NOT_READY, "it did not confirm the hand-over"));
         } else {
             fail(Code.NOT_READY, "the connection to it broke");
         }
@@ -163,14 +162,17 @@ final class MoveOut {
     private void onOutcome(Outcome outcome) {
         context.readView().run();
         if (phase == Phase.OVER) {
-            return; // the view has shown it
+            return; // the view already showed the outcome
         }
         switch (outcome) {
             case Outcome.Applied applied ->
-                    LOG.error("{} was moved at {}, and the view is not there", volume.id, applied);
+                    LOG.error(
+                            "{} was moved at {}, but the view does not show it",
+                            volume.id,
+                            applied);
             case Outcome.Rejected(_, _, String message) -> {
                 if (!isGivingUp) {
-                    fail(Code.REJECTED, message); // for good: it was not applied
+                    fail(Code.REJECTED, message); // final: the command was not applied
                 }
             }
             case Outcome.Unknown(String message) -> {
@@ -180,7 +182,7 @@ final class MoveOut {
         }
     }
 
-    /** Commands cannot be held any longer, and nobody knows what will become of the move. */
+    /** Commands cannot be held any longer, and the move's outcome is unknown. */
     private void onHoldOver() {
         volume.endHold();
         giveUp();
@@ -195,14 +197,14 @@ final class MoveOut {
             return;
         }
         isGivingUp = true;
-        LOG.warn("gives up the move of {} to {}", volume.id, target);
+        LOG.warn("aborting the move of {} to {}", volume.id, target);
         Retake.begin(volume, context, () -> phase == Phase.OVER);
     }
 
     /**
-     * The volume is not owned here any more at that access epoch.
+     * Called when this process no longer owns the volume at this access epoch.
      *
-     * @param newer what the view shows, if it does
+     * @param newer the volume's record, if the view already shows the change
      */
     void onDeposed(@Nullable VolumeRecord newer) {
         if (phase == Phase.OVER) {
@@ -252,7 +254,7 @@ final class MoveOut {
         return Duration.ofNanos(Math.max(0, left));
     }
 
-    /** The one timer of the present phase. */
+    /** Sets the current phase's timer, replacing the previous one. */
     private void after(Duration delay, Runnable task) {
         if (timer != null) {
             timer.cancel();

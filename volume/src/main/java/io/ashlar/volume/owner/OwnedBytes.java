@@ -3,8 +3,8 @@ package io.ashlar.volume.owner;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Data of the parts that this node holds as owner, of all volumes (docs/protocol.md, "Bounded
- * memory"). Its loops share it. Safe for use by any thread.
+ * The data of all parts that this node holds as owner (docs/protocol.md, "Bounded memory"). Shared
+ * by its loops. Thread-safe.
  */
 public final class OwnedBytes {
     private final long max;

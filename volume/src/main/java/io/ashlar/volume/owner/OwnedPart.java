@@ -20,11 +20,13 @@ final class OwnedPart {
     enum State {
         /** Not admitted: it has no effect and may be dropped. */
         WAITING,
-        /** Admitted; waits for its range, or to be repeated. Not in flight, may be dropped. */
+        /**
+         * Admitted, and waiting for its range or for a retry. Not in flight, so it may be dropped.
+         */
         ADMITTED,
         /** In flight at a placement group. */
         ISSUED,
-        /** Answered. */
+        /** Completed. */
         DECIDED
     }
 
@@ -32,13 +34,13 @@ final class OwnedPart {
     final ToOwner.Part message;
     final HostFence host;
 
-    /** Order of admission. */
+    /** Its admission number. */
     long admission;
 
-    /** When it came. */
+    /** Its arrival time. */
     final long nanos;
 
-    /** When it was first sent to its placement group, if it was. */
+    /** When it was first sent to its placement group, or 0. */
     long issuedNanos;
 
     State state = State.WAITING;
@@ -51,7 +53,7 @@ final class OwnedPart {
         this.nanos = nanos;
     }
 
-    /** Whether it is for blocks that it changes; one that formats is for none and for all. */
+    /** Whether it modifies a block range. A format does not count, since it has no range. */
     boolean isWrite() {
         return switch (message.action()) {
             case Action.Write _,
@@ -69,7 +71,7 @@ final class OwnedPart {
         };
     }
 
-    /** What statistics and limits take it for. */
+    /** Returns its class for statistics and QoS. */
     IoKind kind() {
         return switch (message.action()) {
             case Action.Read _ -> IoKind.READ;
@@ -84,7 +86,7 @@ final class OwnedPart {
         };
     }
 
-    /** How much it counts against a limit of commands: 1 for the first part of each, or 0. */
+    /** Returns its cost against an IOPS limit: 1 for a command's first part, else 0. */
     int commands() {
         return switch (message.action()) {
             case Action.Read _,
@@ -99,14 +101,14 @@ final class OwnedPart {
         };
     }
 
-    /** Bytes that its host reads or writes by it. */
+    /** Returns the bytes that the host reads or writes with it. */
     int hostBytes() {
         return message.action() instanceof Action.CompareAndWrite compare
                 ? compare.data().length()
                 : message.action().dataBytes();
     }
 
-    /** Whether its host has asked for a command with it; a settling is the cluster's own. */
+    /** Whether it is the first part of a host's command. Settle requests are internal. */
     boolean isCommand() {
         return message.isFirst() && !(message.action() instanceof Action.Settle);
     }
@@ -159,7 +161,7 @@ final class OwnedPart {
         };
     }
 
-    /** Whether it lies in the volume. */
+    /** Whether it is within the volume. */
     boolean isInside(VolumeRecord volume) {
         if (message.action() instanceof Action.FindCopyPoint(var ranges)) {
             return ranges.stream().allMatch(range -> range.end() <= volume.bytes());
@@ -192,7 +194,7 @@ final class OwnedPart {
         return (bytes + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;
     }
 
-    /** Who it is of, for reservations. */
+    /** Returns its I_T nexus, for reservations. */
     Nexus nexus() {
         return Nexus.of(message.initiatorPort(), from.node().value());
     }
@@ -205,7 +207,7 @@ final class OwnedPart {
         return message.action() instanceof Action.ChangeReservations;
     }
 
-    // ---- what its ingress is told
+    // ---- replies
 
     ToIngress done(Payload data, int[] checksums) {
         return new ToIngress.PartDone(from.incarnation(), message.part(), data, checksums);

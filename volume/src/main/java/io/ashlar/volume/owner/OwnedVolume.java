@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * INSTALLING --every group has the epoch--> SERVING --a move--> HOLDING --drained--> HANDED
  *      |                                     |   ^                |  |                 |  |
- *      |                                     |   +---given up-----+--(----surely not---+  |
+ *      |                                     |   +----aborted-----+--(----not applied--+  |
  *      +---------- a higher epoch is seen ---+-------> DEPOSED <-----+--------------------+
  * </pre>
  *
- * A part of a command goes this way: {@link Entrance}, {@link Admission}, {@link PartIssuer},
- * {@link #onDecided}, {@link Answers}. Aborts and ends: {@link OwnerControls}. Moves: {@link
- * MoveOut}. Changes of layers: {@link Barrier}, which holds as a move does.
+ * A part passes through {@link Entrance}, {@link Admission}, {@link PartIssuer}, {@link
+ * #onDecided}, {@link Answers}. See {@link OwnerControls} for aborts and closes, {@link MoveOut}
+ * for moves, and {@link Barrier} for layer changes, which hold commands as a move does.
  */
 final class OwnedVolume implements PartIssuer.Decisions {
     private static final Logger LOG = LoggerFactory.getLogger(OwnedVolume.class);
@@ -40,9 +40,9 @@ final class OwnedVolume implements PartIssuer.Decisions {
     enum State {
         INSTALLING,
         SERVING,
-        /** What was admitted is being decided; what comes waits. */
+        /** Admitted parts are draining, and new ones are queued. */
         HOLDING,
-        /** What was known was handed over; nothing is admitted or aborted any more. */
+        /** The fence state has been handed over. Nothing more is admitted or aborted. */
         HANDED,
         DEPOSED
     }
@@ -57,10 +57,10 @@ final class OwnedVolume implements PartIssuer.Decisions {
     private State state = State.INSTALLING;
     private final EpochInstall install;
 
-    /** What waits has waited as long as commands are held. */
+    /** Whether the hold has timed out. */
     private boolean isHoldOver;
 
-    /** Once deposed: an access epoch above this one. */
+    /** Once deposed, a higher access epoch. */
     private long deposedBy;
 
     private final PartIssuer issuer;
@@ -78,8 +78,8 @@ final class OwnedVolume implements PartIssuer.Decisions {
     private @Nullable Barrier barrier;
 
     /**
-     * @param fence what is known of hosts from before
-     * @param takeOver how the volume came here
+     * @param fence the fence state from earlier epochs
+     * @param takeOver how this process became the owner
      */
     OwnedVolume(
             VolumeRecord record,
@@ -115,12 +115,12 @@ final class OwnedVolume implements PartIssuer.Decisions {
         this.unmaps = new UnmapFences(this, context, issuer, entrance.mappings());
     }
 
-    /** Whether it answers what hosts ask. */
+    /** Whether it handles host requests. */
     boolean isServing() {
         return state == State.SERVING || state == State.HOLDING;
     }
 
-    /** Whether this process owns it, and has served it. */
+    /** Whether this process owns the volume and has started serving it. */
     boolean isOwned() {
         return isServing() || state == State.HANDED;
     }
@@ -174,19 +174,19 @@ final class OwnedVolume implements PartIssuer.Decisions {
         admission.advanceAll();
     }
 
-    /** What an ingress is told that does not know yet, or may have missed it. */
+    /** Returns the announcement for an ingress that may not know that this owner is serving. */
     ToIngress.Serving serving() {
         return new ToIngress.Serving(id, accessEpoch, context.ticks().fresh());
     }
 
-    /** The view has moved, and this process still owns the volume. */
+    /** Applies a new view in which this process still owns the volume. */
     void onView(VolumeRecord newer) {
         boolean hasOtherLayers = newer.layer() != record.layer();
         record = newer;
         issuer.onView(newer);
         Barrier standing = barrier;
         if (hasOtherLayers) {
-            // only a barrier says that nothing was under way when the new layer was opened
+            // only a barrier guarantees that nothing was in flight when the new layer was opened
             kept.onLayer(standing != null && undecided() == 0, context.clock().nanos());
         }
         if (standing != null) {
@@ -198,13 +198,13 @@ final class OwnedVolume implements PartIssuer.Decisions {
     }
 
     /**
-     * Another access epoch stands, or the volume is gone. What is in flight is given up: the new
-     * owner's epoch settles it. What waits was never admitted; its ingress may send it on to an
-     * owner that takes this one's tickets.
+     * Stops serving, because a higher access epoch exists or the volume was deleted. In-flight
+     * parts are abandoned; installing the new epoch settles them. Queued parts were never admitted,
+     * so their ingress may forward them to an owner that accepts this one's tickets.
      *
-     * @param epoch an access epoch above this one
-     * @param newer what stands there, if the view shows it
-     * @param takesTickets whether the owner at that epoch may take this one's tickets
+     * @param epoch a higher access epoch
+     * @param newer the volume's record, if the view already shows the change
+     * @param takesTickets whether the owner at that epoch may accept this one's tickets
      */
     void depose(long epoch, @Nullable VolumeRecord newer, boolean takesTickets) {
         if (state == State.DEPOSED) {
@@ -244,27 +244,27 @@ final class OwnedVolume implements PartIssuer.Decisions {
         entrance.onPart(from, message);
     }
 
-    /** How many parts were admitted, the newest one's number. */
+    /** Returns the newest admission number. */
     long admissions() {
         return entrance.admissions();
     }
 
-    /** What keeps a part's sender from doing this now; null if nothing does. */
+    /** Returns the error that prevents a part's sender from executing it now, or null. */
     @Nullable IoError obstacle(OwnedPart part) {
         return entrance.obstacle(part);
     }
 
-    /** Tells a part's ingress what became of it. */
+    /** Sends a part's result to its ingress. */
     void answer(OwnedPart part, ToIngress answer) {
         answers.answer(part, answer);
     }
 
-    /** The access epoch at which whoever is refused finds the owner. */
+    /** Returns the access epoch that a rejected command should wait for. */
     long nextEpoch() {
         return state == State.HANDED ? accessEpoch + 1 : Math.max(accessEpoch, deposedBy);
     }
 
-    /** Whether what comes waits. */
+    /** Whether new parts are queued. */
     boolean isHeld() {
         boolean isBeginning = state == State.INSTALLING && fence.takesEarlierTickets();
         return (isBeginning || state == State.HOLDING || state == State.HANDED) && !isHoldOver;
@@ -283,7 +283,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         return record;
     }
 
-    // ---- decisions
+    // ---- completions
 
     @Override
     public void onDecided(OwnedPart part, ToIngress answer) {
@@ -306,7 +306,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         }
     }
 
-    /** Flushes were answered that had waited for stable storage, and others for them. */
+    /** Called after an fsync has completed flushes, which other requests may be waiting for. */
     private void onFlushed() {
         if (isServing()) {
             controls.answerReady();
@@ -320,7 +320,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         }
     }
 
-    /** Has all that was acknowledged on stable storage, before the volume stands still. */
+    /** Creates an fsync of all acknowledged writes, for a barrier. */
     LogForce force(Runnable done) {
         return new LogForce(record, pool, context, done, this::onFenced);
     }
@@ -356,7 +356,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         changes.submit(part, change);
     }
 
-    // ---- aborts, resets, ends
+    // ---- aborts, resets and closes
 
     ResetNews resets() {
         return resets;
@@ -387,25 +387,24 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     // ---- moves
 
-    /** Begins to move the volume. */
     void startMove(MoveOut starting) {
         move = starting;
         starting.start();
     }
 
-    /** Admits nothing more; what was admitted is being decided. */
+    /** Stops admitting, so that the admitted parts drain. */
     void hold() {
         state = State.HOLDING;
     }
 
-    /** How many parts are admitted and undecided. */
+    /** Returns the number of admitted parts that have not completed. */
     int undecided() {
         return issuer.undecided().size() + flushes.count();
     }
 
     /**
-     * Nothing is admitted or aborted any more: what is known is handed over. Whoever asks for an
-     * abort is told to ask the owner that serves, which may be this one again.
+     * Stops admitting and aborting, so that the fence state can be handed over. Aborts are
+     * redirected to the next serving owner, which may be this one again.
      */
     void freeze() {
         state = State.HANDED;
@@ -413,21 +412,21 @@ final class OwnedVolume implements PartIssuer.Decisions {
         unmaps.cancelAll();
     }
 
-    /** Commands are held no longer: their hosts may repeat them when an owner serves again. */
+    /** Ends the hold by rejecting the queued parts. Their hosts retry once an owner is serving. */
     void endHold() {
         isHoldOver = true;
         fence.takeWaiting().forEach(answers::answerRefused);
     }
 
-    /** The move is over; the owner is as it was. */
+    /** Resumes after a failed move. */
     void endMove() {
         move = null;
         goOn();
     }
 
-    // ---- changes of layers
+    // ---- layer changes
 
-    /** Whether its layers are about to change; then it does not move. */
+    /** Whether a layer change is in progress, which excludes a move. */
     boolean isAtBarrier() {
         return barrier != null;
     }
@@ -439,7 +438,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
                 standing.onRelease();
             }
         } else if (state != State.SERVING || move != null || standing != null) {
-            request(from, message).onProblem("another change of it is under way");
+            request(from, message).onProblem("another change of it is in progress");
         } else {
             stand(new Barrier(this, context, request(from, message)));
         }
@@ -457,20 +456,20 @@ final class OwnedVolume implements PartIssuer.Decisions {
     @Override
     public void onFormat(OwnedPart part) {
         if (move != null || barrier != null) {
-            // As anything that changes layers; its host may repeat it in a moment.
+            // Like any layer change, it conflicts with a move or barrier. The host may retry.
             issuer.decide(part, part.refused(accessEpoch, true, context.ticks().fresh()));
         } else {
             stand(new Format(this, context, issuer, part).barrier());
         }
     }
 
-    /** Its layers have changed, or will not. */
+    /** Resumes after a layer change was applied or abandoned. */
     void endBarrier() {
         barrier = null;
         goOn();
     }
 
-    /** Admits again what was held. */
+    /** Resumes admitting. */
     private void goOn() {
         if (state == State.HOLDING || state == State.HANDED) {
             state = State.SERVING;
@@ -483,7 +482,10 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     // ---- time and limits
 
-    /** Refuses what has waited too long, and pings again; looks where commands come from. */
+    /**
+     * Rejects expired parts and resends pings. Returns the node that the volume should move to, or
+     * null.
+     */
     @Nullable NodeId onTimer() {
         if (state != State.SERVING) {
             return null;

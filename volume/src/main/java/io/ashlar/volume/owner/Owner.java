@@ -32,8 +32,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The volumes of one loop that this process owns, as its view says. It claims nothing by itself.
- * Owned by that loop.
+ * The volumes of one loop that this process owns according to its view. It never claims a volume
+ * itself. Owned by that loop.
  */
 public final class Owner {
     private final OwnerContext context;
@@ -44,10 +44,11 @@ public final class Owner {
     private long moveCount;
 
     /**
-     * @param share the volumes that can be here
-     * @param issued by all loops of this node, as are the two that follow
-     * @param readView has the whole loop act on its newest view, by way of {@link #onView}: who is
-     *     answered may look at once by another session, and finds its hosts told of the change
+     * @param share the volumes that this loop may own
+     * @param issued shared by all loops of this node, like the next two parameters
+     * @param readView applies the newest view to the whole loop through {@link #onView}. A host
+     *     that gets a response may immediately check through another session, which must already
+     *     have been notified
      */
     public Owner(
             Clock clock,
@@ -69,7 +70,7 @@ public final class Owner {
             Runnable readView) {
         OwnershipProof proof =
                 new OwnershipProof(shard, metadata, settings.busyRetry().toNanos(), readView);
-        // A ticket is not new when it comes: so the age bound is not reached in any ordinary case.
+        // Half the age bound, since a ticket has already aged on arrival.
         Throttle throttle = new Throttle(clock, shard, quotas, settings.ageMax().toNanos() / 2);
         this.share = share;
         this.context =
@@ -94,7 +95,10 @@ public final class Owner {
         this.arrivals = new ArrivingMoves(context);
     }
 
-    /** Takes over what the view newly gives to this process, and gives up what it takes away. */
+    /**
+     * Takes over the volumes that the view assigns to this process, and releases those that it
+     * takes away.
+     */
     public void onView(ControlState view) {
         if (view.index() <= viewIndex) {
             return;
@@ -150,7 +154,8 @@ public final class Owner {
     }
 
     public void onMessage(ProcessId from, ToOwner message) {
-        // The newest view, so that neither a deposed owner nor a former process gets further here.
+        // Apply the newest view first, so that a deposed owner or a replaced ingress process is
+        // detected.
         ControlState view = context.metadata().state();
         onView(view);
         switch (message) {
@@ -231,7 +236,7 @@ public final class Owner {
         }
     }
 
-    /** What another owner says about a move. */
+    /** Handles another owner's message about a move. */
     public void onTransfer(ProcessId from, Transfer message) {
         ControlState view = context.metadata().state();
         onView(view);
@@ -258,7 +263,7 @@ public final class Owner {
         }
     }
 
-    /** Moves a volume away, if it can be. */
+    /** Starts moving a volume away, if possible. */
     private void move(
             ControlState view,
             VolumeId volume,
@@ -304,12 +309,12 @@ public final class Owner {
 
     private void refuse(ControlState view, ProcessId from, ToOwner.Part part) {
         VolumeRecord record = view.volumes().get(part.volume());
-        // One that this view does not know yet is there: the ingress has seen it.
+        // A volume that this view does not know yet exists, since the ingress has seen it.
         boolean isGone = record == null && part.volume().value() < view.nextVolumeId();
         if (record != null
                 && record.isHandedOver()
                 && context.post().self().equals(record.former())) {
-            // It was under way when the volume moved; the new owner takes its ticket.
+            // The part was in transit during the move. The new owner accepts its ticket.
             context.post()
                     .send(
                             from.node(),
@@ -334,10 +339,10 @@ public final class Owner {
         context.post().send(from.node(), answer);
     }
 
-    /** A stream to a process stands anew. */
+    /** Called when a stream to a peer is established. */
     public void onConnected(ProcessId peer) {
         if (share.isFirst()) {
-            // One for all loops: whatever was lost was sent before this stream stood.
+            // One notice for all loops: any lost reply was sent before this stream was established.
             context.post().send(peer.node(), new ToIngress.RepliesLost());
         }
         for (OwnedVolume owned : volumes.values()) {
@@ -361,7 +366,7 @@ public final class Owner {
         }
     }
 
-    /** Whether a node would lose the volume again, since its links are broken. */
+    /** Whether a node would lose the volume again because of its broken links. */
     private boolean isHindered(ControlState view, VolumeId volume, NodeId node) {
         VolumeRecord record = view.volumes().get(volume);
         return record != null && context.links().get().hindrance(node, record.pool(), view) > 0;

@@ -15,11 +15,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * What every owned volume needs from outside.
+ * The services that all owned volumes share.
  *
- * @param isHeard whether a process gives signs of life
- * @param links between which nodes links are broken
- * @param readView makes the owner act on the newest view
+ * @param isHeard whether a process is reachable
+ * @param links the broken links between nodes
+ * @param readView applies the newest view to the owner
  */
 record OwnerContext(
         Clock clock,

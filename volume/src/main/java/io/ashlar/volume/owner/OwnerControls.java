@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Aborts, resets, ends of connections and associations, and settlements, of one volume at its owner
- * (docs/protocol.md, "Sessions" and "Aborts"): dropped at once is what is not in flight, answered
- * is when the rest is decided. What promises a host that something will not happen is answered only
- * by an owner that was still the owner afterwards.
+ * Handles one volume's aborts, resets, connection and association closes, and settle requests at
+ * its owner (docs/protocol.md, "Sessions" and "Aborts"). Covered parts that are not in flight are
+ * dropped immediately, and the reply waits for the rest to complete. A reply that guarantees to a
+ * host that a command will not take effect also requires proof that this process was still the
+ * owner afterwards.
  */
 final class OwnerControls {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerControls.class);
 
-    /** A host expects the answer to an abort within this. */
+    /** Hosts expect an abort to complete within this time. */
     static final long LATE_NANOS = 1_000_000_000L;
 
     private final OwnedVolume volume;
@@ -59,7 +60,7 @@ final class OwnerControls {
     void onControl(ProcessId from, ToOwner.Control message, long admission) {
         for (PendingControl control : controls) {
             if (control.from.equals(from) && control.message.id() == message.id()) {
-                return; // asked again; the answer is on its way
+                return; // a resend; the reply is pending
             }
         }
         PendingControl control =
@@ -74,7 +75,7 @@ final class OwnerControls {
         answerReady();
     }
 
-    /** Drops what the request covers and is not in flight. */
+    /** Drops the covered parts that are not in flight. */
     private void drop(PendingControl control) {
         for (HostFence host : volume.fence().hosts()) {
             for (HostFence.Lane lane : host.lanes.values()) {
@@ -98,7 +99,7 @@ final class OwnerControls {
         admission.advanceAll();
     }
 
-    /** Tickets of before the abort are worth nothing by other paths. */
+    /** Invalidates tickets from before the abort on other paths. */
     private void noteAbort(PendingControl control) {
         if (control.isAbort() && context.rules().has(Rule.ABORT_MARK)) {
             volume.fence()
@@ -109,7 +110,7 @@ final class OwnerControls {
         }
     }
 
-    /** What the ingress of a part is told that one of these drops; null if none does. */
+    /** Returns the reply for a part that a pending request drops, or null. */
     @Nullable ToIngress answerIfDropped(OwnedPart part) {
         for (PendingControl control : controls) {
             if (control.covers(part) && part.admission <= control.admission) {
@@ -119,14 +120,14 @@ final class OwnerControls {
         return null;
     }
 
-    /** Nobody aborted what is merely settled: its host may repeat it. */
+    /** A settled part was not aborted, so its host may retry it. */
     private ToIngress dropped(PendingControl control, OwnedPart part) {
         return control.message.scope() == ToOwner.Scope.SETTLE
                 ? part.refused(volume.accessEpoch, true, context.ticks().fresh())
                 : part.failed(IoError.ABORTED);
     }
 
-    /** Something was decided. */
+    /** Completes the requests that are ready. Called when a part completes. */
     void answerReady() {
         if (controls.isEmpty()) {
             return;
@@ -156,8 +157,9 @@ final class OwnerControls {
     }
 
     /**
-     * A reset and the loss of a nexus end the reservation of SPC-2, too (SPC-2 section 5.5.1), and
-     * a reset write protection: mode parameters are as by default after it (SPC-4 section 5.10).
+     * A reset or a nexus loss also releases an SPC-2 reservation (SPC-2 section 5.5.1). A reset
+     * also clears write protection, since mode parameters revert to their defaults (SPC-4 section
+     * 5.10).
      */
     private void finish(PendingControl control) {
         if (volume.isServing()
@@ -174,7 +176,8 @@ final class OwnerControls {
         if (reset == null) {
             conclude(control);
         } else {
-            // Whoever asked may look at once by another node, and expects to find it told there.
+            // The requester may immediately check through another node, and expects the unit
+            // attention there.
             control.isProving = true;
             resets.spread(control, reset, () -> conclude(control));
         }
@@ -193,7 +196,7 @@ final class OwnerControls {
                         && held.association() == control.message.association());
     }
 
-    /** Says in the log what keeps a host waiting for the answer to an abort. */
+    /** Logs why an abort is late. */
     void onTimer() {
         long now = context.clock().nanos();
         for (PendingControl control : controls) {
@@ -226,7 +229,7 @@ final class OwnerControls {
         return parts + " requests are in flight at placement groups " + groups;
     }
 
-    /** This owner is deposed, or about to be: ask the next one. */
+    /** Redirects all requests to the next owner, since this one is deposed or about to be. */
     void cancelAll() {
         controls.forEach(control -> answer(control, false));
         controls.clear();

@@ -6,12 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Makes sure that this node was still the owner of a volume after something that it did: a read
- * index taken later, and a view at that index that still says so.
+ * Proves that this node still owned a volume after some action, by taking a later read index and
+ * checking the view at that index.
  *
- * <p>Without it an owner that does not know yet that it is deposed could answer an abort. Its note
- * of the abort would be unknown to the new owner, which would then admit the aborted command when
- * it surfaces at another ingress. Questions share barriers.
+ * <p>Without it, a deposed owner could confirm an abort. The new owner would have no record of the
+ * abort, and would admit the aborted command if it arrived at another ingress. Concurrent requests
+ * share read barriers.
  */
 final class OwnershipProof {
     private final Shard shard;
@@ -22,7 +22,7 @@ final class OwnershipProof {
     private boolean isAsking;
 
     /**
-     * @param readView makes the owner act on the newest view
+     * @param readView applies the newest view to the owner
      */
     OwnershipProof(Shard shard, MetadataClient metadata, long retryNanos, Runnable readView) {
         this.shard = shard;

@@ -1,38 +1,37 @@
 package io.ashlar.volume.owner;
 
 /**
- * So much in a second, of whatever is counted. What passes is paid for afterwards, so that
- * something large passes, too, and what follows waits for longer. What was left unused for a while
- * is credit. Safe for use by any thread: the loops of a node share the pace of a pool.
+ * A rate limiter. A request is charged after it passes, so a large one is never blocked but delays
+ * those that follow. Unused rate accumulates as burst credit. Thread-safe, since a node's loops
+ * share a pool's limiter.
  */
 final class Pace {
-    /** Least credit: what comes a little late because of timers is not lost. */
+    /** The minimum credit, so that timer delays do not cost throughput. */
     private static final long CREDIT_NANOS_MIN = 100_000_000;
 
     private double perNano;
     private long creditNanos;
 
-    /** Until when all that has passed is paid for; in the past if there is credit. */
+    /** The time until which all passed requests are paid for. In the past if there is credit. */
     private long paidNanos;
 
     /**
-     * Sets another pace. What is owed or credit stays as much as it was, and is paid faster or
-     * slower.
+     * Changes the rate, keeping the amount of debt or credit.
      *
      * @param perSecond 0 for no limit
-     * @param newCreditNanos what was left unused for so long may pass at once
+     * @param newCreditNanos the burst credit, as a duration at this rate
      */
     synchronized void set(double perSecond, long newCreditNanos, long now) {
         double next = perSecond / 1e9;
         boolean isNew = perNano == 0 || next == 0;
-        // Who was idle for days has no more credit than others; scaled, such a time is no long.
+        // Clamp to the credit first: days of idle time would overflow when scaled.
         long owedNanos = Math.max(paidNanos - now, -creditNanos);
         paidNanos = isNew ? now : now + (long) (owedNanos * (perNano / next));
         perNano = next;
         creditNanos = Math.max(CREDIT_NANOS_MIN, newCreditNanos);
     }
 
-    /** 0 if there is no limit. */
+    /** Returns the rate, or 0 if there is no limit. */
     synchronized double perSecond() {
         return perNano * 1e9;
     }
@@ -41,19 +40,19 @@ final class Pace {
         return perNano > 0;
     }
 
-    /** How long something must wait; 0 if it may pass now. */
+    /** Returns how long a request must wait, or 0 if it may pass now. */
     synchronized long waitNanos(long amount, long now) {
         return amount == 0 || perNano == 0 ? 0 : Math.max(0, paidNanos - now);
     }
 
-    /** Something passes. */
+    /** Charges a request that passes. */
     synchronized void pay(long amount, long now) {
         if (amount > 0 && perNano > 0) {
             paidNanos = Math.max(paidNanos, now - creditNanos) + nanosFor(amount);
         }
     }
 
-    /** In how long so much passes. */
+    /** Returns how long this amount takes at the current rate. */
     synchronized long nanosFor(long amount) {
         return perNano == 0 ? 0 : (long) (amount / perNano);
     }

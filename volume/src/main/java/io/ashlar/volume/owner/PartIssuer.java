@@ -27,34 +27,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admitted parts of one volume on their way to the placement groups and back (docs/protocol.md,
- * "Tickets" and "One write per block"): overlapping writes one after the other, none that has
- * become too old, and again what a group could not take.
+ * Issues a volume's admitted parts to the placement groups (docs/protocol.md, "Tickets" and "One
+ * write per block"). It serializes overlapping writes, rejects parts that exceed the age bound, and
+ * retries those that a group could not accept.
  */
 final class PartIssuer {
     private static final Logger LOG = LoggerFactory.getLogger(PartIssuer.class);
 
-    /** What becomes of parts. */
+    /** Callbacks for the parts' progress. */
     interface Decisions {
-        /** The part has no effect any more, beyond what it had; tell its ingress. */
+        /** The part has completed and can have no further effect. Reply to its ingress. */
         void onDecided(OwnedPart part, ToIngress answer);
 
         /** Whether its ticket is older than the age bound. */
         boolean isTooOld(OwnedPart part);
 
-        /** A group knows a higher access epoch. */
+        /** A group has a higher access epoch. */
         void onFenced(long accessEpoch);
 
-        /** A change of reservations is due; {@link PartIssuer#decide} it when it is. */
+        /** Executes a reservation change, and completes it with {@link PartIssuer#decide}. */
         void onChange(OwnedPart part, ReservationChange change);
 
-        /** Somebody asks for what is kept; {@link PartIssuer#decide} it. */
+        /**
+         * Looks up a reusable copy point, and completes the part with {@link PartIssuer#decide}.
+         */
         void onFind(OwnedPart part, List<ByteRange> ranges);
 
-        /** The volume is to be formatted; {@link PartIssuer#decide} it when it is. */
+        /** Formats the volume, and completes the part with {@link PartIssuer#decide}. */
         void onFormat(OwnedPart part);
 
-        /** If the part is to be dropped instead of being sent again, what its ingress is told. */
+        /** Returns the reply if the part must be dropped instead of retried, or null. */
         @Nullable ToIngress answerIfDropped(OwnedPart part);
     }
 
@@ -64,10 +66,10 @@ final class PartIssuer {
     private final Decisions decisions;
     private final WriteOrder writes = new WriteOrder();
 
-    /** Admitted and undecided, by order of admission. */
+    /** Admitted parts that have not completed, by admission number. */
     private final SortedMap<Long, OwnedPart> undecided = new TreeMap<>();
 
-    /** Writes whose ranges have come free and that are about to be issued. */
+    /** Writes whose ranges have been unlocked, about to be issued. */
     private final Deque<OwnedPart> freed = new ArrayDeque<>();
 
     private VolumeRecord record;
@@ -86,17 +88,17 @@ final class PartIssuer {
         record = newer;
     }
 
-    /** The volume, as the view last showed it. */
+    /** Returns the volume's record from the latest view. */
     VolumeRecord record() {
         return record;
     }
 
-    /** Parts that are undecided, in the order of their admission. */
+    /** Returns the incomplete parts, in admission order. */
     Collection<OwnedPart> undecided() {
         return Collections.unmodifiableCollection(undecided.values());
     }
 
-    /** Those of them that were admitted before this one. */
+    /** Returns the incomplete parts that were admitted before this admission number. */
     Collection<OwnedPart> undecidedBefore(long admission) {
         return Collections.unmodifiableCollection(undecided.headMap(admission).values());
     }
@@ -111,7 +113,7 @@ final class PartIssuer {
         }
     }
 
-    /** Gives everything up; it may still take effect. */
+    /** Abandons all parts. Those in flight may still take effect. */
     void cancelAll() {
         isOver = true;
         for (OwnedPart part : undecided.values()) {
@@ -124,7 +126,7 @@ final class PartIssuer {
         freed.clear();
     }
 
-    /** Age counts here, whatever the part had to wait for before. */
+    /** Issues a part. The age bound is checked here, after all waiting. */
     private void issue(OwnedPart part) {
         if (decisions.isTooOld(part)) {
             decide(part, part.refused(accessEpoch, true, context.ticks().fresh()));
@@ -154,7 +156,7 @@ final class PartIssuer {
         }
     }
 
-    /** Where a part is sent, if it reads or writes. */
+    /** Returns the group for a part that reads or writes. */
     PgId group(OwnedPart part) {
         return record.placementGroup(part.chunk(), pool);
     }
@@ -186,7 +188,7 @@ final class PartIssuer {
                     Action.Format _,
                     Action.Flush _,
                     Action.ChangeReservations _ ->
-                    throw new IllegalStateException(part + " is of no group");
+                    throw new IllegalStateException(part + " has no placement group");
         };
     }
 
@@ -200,7 +202,7 @@ final class PartIssuer {
                     decide(part, part.done(data, checksums));
             case PgReply.Fenced(long epoch) -> decisions.onFenced(Math.max(epoch, accessEpoch + 1));
             case PgReply.Busy _ -> {
-                // Decided for now, and no longer in flight: it may be sent again, or dropped.
+                // No longer in flight, so it may be retried or dropped.
                 part.state = OwnedPart.State.ADMITTED;
                 ToIngress dropped = decisions.answerIfDropped(part);
                 if (dropped != null) {
@@ -224,7 +226,7 @@ final class PartIssuer {
             case PgReply.Damaged(String reason) -> {
                 LOG.error(
                         LogMarkers.CORRUPTED_IN_TRANSIT,
-                        "{}, {}: data of the host is damaged on its way; it may repeat: {}",
+                        "{}, {}: the host's data was corrupted in transit; it may retry: {}",
                         record.id(),
                         part.message.action(),
                         reason);
@@ -248,7 +250,7 @@ final class PartIssuer {
                         });
     }
 
-    /** Takes a part out that is not in flight, and lets others have its range. */
+    /** Completes a part that is not in flight, and unlocks its range. */
     void decide(OwnedPart part, ToIngress answer) {
         undecided.remove(part.admission);
         part.host.onDecided(part.from);
@@ -259,7 +261,7 @@ final class PartIssuer {
         }
     }
 
-    /** In a loop, not by recursion: a long chain of writes may have become too old. */
+    /** Iterates instead of recursing, since a long chain of writes may all have expired. */
     private void issueFreed() {
         if (isIssuingFreed) {
             return;

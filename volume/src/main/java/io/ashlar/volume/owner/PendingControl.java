@@ -4,21 +4,24 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.ToOwner;
 
-/** A request of an ingress that something be dropped or decided, until it is. */
+/** An ingress's pending control request. */
 final class PendingControl {
     final ProcessId from;
     final ToOwner.Control message;
 
-    /** Admissions up to this one came before it. Later ones have newer tickets: other commands. */
+    /**
+     * Parts up to this admission number preceded the request. Later ones have newer tickets, and
+     * are different commands.
+     */
     final long admission;
 
-    /** When it came. */
+    /** Its arrival time. */
     final long nanos;
 
-    /** Everything is decided; only the proof of ownership is awaited. */
+    /** Whether all covered parts have completed, and only the proof of ownership is outstanding. */
     boolean isProving;
 
-    /** The log says why it takes so long. */
+    /** Whether the delay has been logged. */
     boolean isExplained;
 
     PendingControl(ProcessId from, ToOwner.Control message, long admission, long nanos) {
@@ -28,12 +31,12 @@ final class PendingControl {
         this.nanos = nanos;
     }
 
-    /** Whether the host is told that something will not take effect, by any path. */
+    /** Whether the reply guarantees to the host that a command will not take effect on any path. */
     boolean isAbort() {
         return message.scope().isPromise();
     }
 
-    /** Whether it asks that this part be dropped. */
+    /** Whether the request drops this part. */
     boolean covers(OwnedPart part) {
         boolean isSame = part.from.equals(from);
         return switch (message.scope()) {
@@ -50,8 +53,8 @@ final class PendingControl {
     }
 
     /**
-     * Whether this part must be decided first. An abort by one path also waits for what the host
-     * sent by another, since the owner cannot tell whether that is the same command.
+     * Whether this part must complete first. An abort on one path also waits for the host's parts
+     * from other paths, since the owner cannot tell whether one is the same command.
      */
     boolean waitsFor(OwnedPart part, FenceRules rules) {
         if (part.admission > admission) {

@@ -6,18 +6,15 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * This node's share of one pool's limits, and what its volumes make of it. Safe for use by any
- * thread.
- */
+/** This node's share of one pool's QoS limits, and its volumes' demand. Thread-safe. */
 final class PoolQuota {
-    /** One of the two limits. */
+    /** The demand for one of the two limits. */
     private static final class Side {
         private final Set<VolumeTurns> wanting = new HashSet<>();
         private long used;
         private double perSecond;
 
-        /** What there was since the last time; what was before counts half. */
+        /** Returns the demand since the last call, averaged with the previous value. */
         Demand demand(double seconds) {
             perSecond = (perSecond + used / seconds) / 2;
             Demand demand = new Demand(Math.round(perSecond), wanting.size());
@@ -31,7 +28,7 @@ final class PoolQuota {
     private final Side commands = new Side();
     private final Side bytes = new Side();
 
-    /** How many volumes wait, for this or for limits of their own. */
+    /** The number of volumes that are throttled, by the pool's limits or their own. */
     private final AtomicInteger waiting = new AtomicInteger();
 
     Quota quota() {
@@ -49,10 +46,10 @@ final class PoolQuota {
     }
 
     /**
-     * A part of a volume does not pass.
+     * Records a throttled part.
      *
-     * @param ownWaitNanos how long it has to wait for the limits of its volume: if that is longer,
-     *     it wants nothing of the pool
+     * @param ownWaitNanos its wait for the volume's own limits; if that is longer, it adds no
+     *     demand for the pool
      */
     synchronized void want(VolumeTurns volume, OwnedPart part, long ownWaitNanos, long now) {
         long forCommands = quota.commands().waitNanos(part.commands(), now);
@@ -66,7 +63,7 @@ final class PoolQuota {
     }
 
     /**
-     * @param seconds since this was last asked
+     * @param seconds the time since the last call
      */
     synchronized PoolDemand demand(int pool, double seconds) {
         return new PoolDemand(pool, commands.demand(seconds), bytes.demand(seconds));

@@ -2,9 +2,7 @@ package io.ashlar.volume.owner;
 
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/**
- * What this node may take of each pool's limits. Its loops share it. Safe for use by any thread.
- */
+/** This node's shares of all pools' QoS limits. Shared by its loops. Thread-safe. */
 public final class PoolQuotas {
     private final ConcurrentSkipListMap<Integer, PoolQuota> pools = new ConcurrentSkipListMap<>();
 

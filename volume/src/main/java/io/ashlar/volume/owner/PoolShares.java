@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Divides the limits of pools among the owners of their volumes. Each tells the others what it uses
- * and how many of its volumes want more, and takes its share by what it has heard: those who want
- * no more keep what they use, the rest is divided by volumes that do. While nothing changes all
- * shares together are the limit; when load appears elsewhere they may be more or less until the
- * next words are through. Owned by the first of the loops that serve volumes.
+ * Divides each pool's QoS limits among the owners of its volumes. Each owner broadcasts its usage
+ * and its number of throttled volumes, and computes its share from the others' reports: unthrottled
+ * owners keep their usage, and the rest is divided by throttled volumes. In a steady state the
+ * shares sum to the limit; after a load change they may deviate until the next reports arrive.
+ * Owned by the first volume loop.
  */
 public final class PoolShares {
-    /** However much others say that they use, so much of a limit is left to each. */
+    /** Each owner's minimum share of a limit, whatever the others report. */
     private static final double SHARE_MIN = 0.01;
 
     private record Heard(PoolDemand demand, long nanos) {}
@@ -36,7 +36,7 @@ public final class PoolShares {
     private long lookedNanos;
 
     /**
-     * @param silenceNanos who says nothing for so long uses nothing
+     * @param silenceNanos an owner that has not reported for this long is assumed to use nothing
      */
     public PoolShares(Clock clock, PoolQuotas quotas, long silenceNanos) {
         this.clock = clock;
@@ -45,7 +45,7 @@ public final class PoolShares {
         this.lookedNanos = clock.nanos();
     }
 
-    /** Other limits hold at once. */
+    /** Applies new limits immediately. */
     public void onSettings(QosSettings newer) {
         if (newer.pools().equals(settings.pools())) {
             return;
@@ -61,7 +61,7 @@ public final class PoolShares {
         divide();
     }
 
-    /** What another owner makes of a pool's limits. */
+    /** Records another owner's demand. */
     public void onDemand(NodeId from, PoolDemand demand) {
         if (settings.pools().containsKey(demand.pool())) {
             others.computeIfAbsent(demand.pool(), _ -> new TreeMap<>())
@@ -69,7 +69,7 @@ public final class PoolShares {
         }
     }
 
-    /** Takes new shares; gives what the others are to be told. Call it a few times a second. */
+    /** Recomputes the shares, and returns the demands to broadcast. Called a few times a second. */
     public List<PoolDemand> look() {
         if (settings.pools().isEmpty()) {
             return List.of();
@@ -110,7 +110,7 @@ public final class PoolShares {
             return 0;
         }
         PoolDemand mine = own.get(pool);
-        // Whoever wants nothing now may begin at any moment: like one volume that wants more.
+        // An idle owner may start at any moment, so it counts as one throttled volume.
         int volumes = mine == null ? 1 : Math.max(1, side.apply(mine).volumes());
         long all = volumes;
         double left = limit;

@@ -1,6 +1,6 @@
 package io.ashlar.volume.owner;
 
-/** The pace of commands, and that of their data; either may be without a limit. */
+/** Rate limiters for commands and for bytes. Either may be unlimited. */
 record Quota(Pace commands, Pace bytes) {
     Quota() {
         this(new Pace(), new Pace());
@@ -10,7 +10,7 @@ record Quota(Pace commands, Pace bytes) {
         return commands.isLimited() || bytes.isLimited();
     }
 
-    /** Whether it costs nothing of what is limited. */
+    /** Whether the part consumes nothing that is limited. */
     boolean isFree(OwnedPart part) {
         return (part.commands() == 0 || !commands.isLimited())
                 && (part.hostBytes() == 0 || !bytes.isLimited());
@@ -26,7 +26,7 @@ record Quota(Pace commands, Pace bytes) {
         bytes.pay(part.hostBytes(), now);
     }
 
-    /** In how long so many parts like this one pass. */
+    /** Returns how long this many such parts take to pass. */
     long nanosFor(OwnedPart part, long count) {
         return Math.max(
                 commands.nanosFor(count * part.commands()),

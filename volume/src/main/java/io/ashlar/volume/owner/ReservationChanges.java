@@ -26,19 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of the reservations of one volume at its owner (docs/protocol.md, "Reservations"). Owned
+ * Executes one volume's reservation changes at its owner (docs/protocol.md, "Reservations"). Owned
  * by the volume shard.
  *
  * <pre>
  * queued --its turn--> submitted --the view shows it--> draining --nothing forbidden is left--> answered
  * </pre>
  *
- * <p>One is submitted at a time, so that the table before it is known. Its outcome is asked for
- * until it is known: a repetition is a later command of this node, after which the first one cannot
- * be applied any more. If the volume moves on meanwhile, the access epoch makes it impossible, and
- * the host may repeat it. Admission looks at the view's table, so from the moment that the view
- * shows a change nothing is admitted that it forbids; what was admitted before is dropped if it is
- * not in flight, and waited for if it is.
+ * <p>Changes are submitted one at a time, so that the preceding table is known. A change is
+ * resubmitted until its outcome is known; the resubmission is a later command of this node, after
+ * which the first can no longer apply. If the volume moves meanwhile, the access epoch invalidates
+ * the change, and the host may retry. Admission checks the view's table, so nothing that a change
+ * forbids is admitted once the view includes it. Parts admitted earlier are dropped, or awaited if
+ * they are in flight.
  */
 final class ReservationChanges {
     private static final Logger LOG = LoggerFactory.getLogger(ReservationChanges.class);
@@ -47,10 +47,10 @@ final class ReservationChanges {
             ReservationChange change, BiConsumer<ReservationTable, ReservationVerdict> done) {}
 
     /**
-     * A change that is shown and not answered.
+     * An applied change that is waiting for forbidden parts to drain.
      *
-     * @param admission parts up to this one were admitted before it was shown
-     * @param aborted whose parts are aborted, whatever they do
+     * @param admission parts up to this number were admitted before it applied
+     * @param aborted the nexuses whose parts are all aborted
      */
     private record Draining(OwnedPart part, long admission, Set<Nexus> aborted) {}
 
@@ -68,7 +68,7 @@ final class ReservationChanges {
         this.issuer = issuer;
     }
 
-    /** A host's change is due. */
+    /** Submits a host's change. */
     void submit(OwnedPart part, ReservationChange change) {
         if (context.rules().has(Rule.RESERVATION_SHOWN)) {
             queue.add(
@@ -83,9 +83,9 @@ final class ReservationChanges {
     }
 
     /**
-     * Ends a reservation of SPC-2, if there is one that is meant.
+     * Releases the SPC-2 reservation, if there is one that matches.
      *
-     * @param then runs when it has ended, not if this owner is deposed before
+     * @param then runs once it is released, unless this owner is deposed first
      * @return whether there is one
      */
     boolean endLegacy(Predicate<LegacyReservation> isMeant, Runnable then) {
@@ -97,7 +97,7 @@ final class ReservationChanges {
         return true;
     }
 
-    /** The same for write protection, which a reset of the volume ends. */
+    /** Like {@link #endLegacy}, for write protection, which a volume reset clears. */
     boolean endProtection(Runnable then) {
         if (!volume.record().reservations().protection().isSet()) {
             return false;
@@ -120,7 +120,7 @@ final class ReservationChanges {
     }
 
     /**
-     * @param before the table when its turn came
+     * @param before the table before the first submission
      */
     private void ask(Queued queued, ReservationTable before) {
         context.metadata()
@@ -144,10 +144,10 @@ final class ReservationChanges {
                 next();
             }
             case Outcome.Rejected(_, _, String message) ->
-                    // The access epoch has moved on, and the view shows it: not here any more.
+                    // The access epoch has changed, so this owner is deposed.
                     LOG.error("{} was refused a change of reservations: {}", volume.id, message);
             case Outcome.Unknown(String message) -> {
-                LOG.warn("a change of reservations of {} is asked again: {}", volume.id, message);
+                LOG.warn("a change of reservations of {} is resubmitted: {}", volume.id, message);
                 context.shard()
                         .schedule(
                                 context.settings().busyRetry().toNanos(),
@@ -187,7 +187,7 @@ final class ReservationChanges {
         };
     }
 
-    /** Whose commands a preemption aborts, SPC-4 section 5.13.11.5. */
+    /** Returns the nexuses whose commands a preemption aborts (SPC-4 section 5.13.11.5). */
     private static Set<Nexus> aborted(ReservationChange change, ReservationTable before) {
         Set<Nexus> aborted = new TreeSet<>();
         if (change instanceof ReservationChange.Preempt preempt && preempt.abort()) {
@@ -202,7 +202,7 @@ final class ReservationChanges {
         return aborted;
     }
 
-    /** Drops what a change forbids and is not in flight. */
+    /** Drops the parts that a change forbids and that are not in flight. */
     private void drop(Draining shown) {
         if (!shown.aborted().isEmpty()) {
             dropWaiting(shown);
@@ -242,7 +242,7 @@ final class ReservationChanges {
                         : obstacle);
     }
 
-    /** What the ingress of a part is told that a change forbids; null if none does. */
+    /** Returns the reply for a part that a change forbids, or null. */
     @Nullable ToIngress answerIfDropped(OwnedPart part) {
         for (Draining shown : draining) {
             if (covers(shown, part)) {
@@ -252,7 +252,7 @@ final class ReservationChanges {
         return null;
     }
 
-    /** Something was decided. */
+    /** Completes the changes that have drained. Called when a part completes. */
     void answerReady() {
         if (draining.isEmpty()) {
             return;
@@ -273,7 +273,10 @@ final class ReservationChanges {
         return false;
     }
 
-    /** This owner is deposed; what was submitted is no longer possible, or was before. */
+    /**
+     * Called when this owner is deposed. A submitted change has either applied already or never
+     * will.
+     */
     void cancelAll() {
         isOver = true;
         queue.clear();

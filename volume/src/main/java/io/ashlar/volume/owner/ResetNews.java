@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The resets of one volume under one access epoch, until the hosts of all nodes know of them. Owned
- * by the volume shard.
+ * Propagates one volume's resets, under one access epoch, to the hosts of all nodes. Owned by the
+ * volume shard.
  *
- * <p>A reset is answered when every node that gives signs of life has said that its hosts know, or
- * after {@link #PATIENCE_NANOS}. Nodes that have not said so by then owe it: nothing that comes by
- * them is admitted before they have.
+ * <p>A reset completes when every reachable node has confirmed that its hosts were notified, or
+ * after {@link #PATIENCE_NANOS}. Nothing from a node that has not confirmed is admitted until it
+ * does.
  */
 final class ResetNews {
-    /** A host expects the answer to a reset within a second. */
+    /** Hosts expect a reset to complete within a second. */
     static final long PATIENCE_NANOS = 500_000_000L;
 
-    /** A reset that is not answered yet. */
+    /** A reset that is awaiting confirmations. */
     private static final class Spreading {
         final long number;
         final SortedSet<ProcessId> awaited = new TreeSet<>();
@@ -49,9 +49,9 @@ final class ResetNews {
     }
 
     /**
-     * Tells all nodes.
+     * Broadcasts a reset.
      *
-     * @param done when the reset may be answered; not from inside this call
+     * @param done runs when the reset may complete; never from inside this call
      */
     void spread(PendingControl control, Reset reset, Runnable done) {
         Spreading fresh = new Spreading(++count, done);
@@ -82,7 +82,7 @@ final class ResetNews {
         }
     }
 
-    /** A node's hosts know of this reset and those before it. */
+    /** Handles a node's confirmation of this reset and all earlier ones. */
     void onTold(ProcessId from, long number) {
         if (number == count) {
             owing.remove(from);
@@ -97,12 +97,12 @@ final class ResetNews {
         }
     }
 
-    /** Whether a reset was answered of which this process may not have told its hosts. */
+    /** Whether a reset has completed that this process has not confirmed. */
     boolean isOwing(ProcessId process) {
         return owing.contains(process);
     }
 
-    /** Tells a process of the newest reset, if there was one: it may have missed it. */
+    /** Resends the newest reset, if any, to a process that may have missed it. */
     void tell(ProcessId process) {
         ToIngress.VolumeReset reset = newest;
         if (reset != null) {

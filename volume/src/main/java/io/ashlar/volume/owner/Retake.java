@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An owner takes a volume from itself, at the next access epoch: whatever was asked of the control
- * plane under the present one was applied before that, or never will be (docs/protocol.md, "Moves"
+ * Makes an owner take a volume over from itself at the next access epoch. Any command submitted
+ * under the current epoch has then either been applied or never will be (docs/protocol.md, "Moves"
  * and "Barriers").
  */
 final class Retake {
@@ -16,9 +16,9 @@ final class Retake {
     private Retake() {}
 
     /**
-     * Asks for it until the view shows another access epoch.
+     * Submits the takeover until the view shows another access epoch.
      *
-     * @param isOver whether nobody needs it any more
+     * @param isOver whether it is no longer needed
      */
     static void begin(OwnedVolume volume, OwnerContext context, BooleanSupplier isOver) {
         if (isOver.getAsBoolean()) {
@@ -32,7 +32,10 @@ final class Retake {
                         outcome -> {
                             context.readView().run();
                             if (!isOver.getAsBoolean()) {
-                                LOG.warn("{} is not taken anew yet: {}", volume.id, outcome);
+                                LOG.warn(
+                                        "the access epoch of {} has not been raised yet: {}",
+                                        volume.id,
+                                        outcome);
                                 context.shard()
                                         .schedule(
                                                 context.settings().busyRetry().toNanos(),

@@ -11,20 +11,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a volume came to its owner; what the certificate of the change is made of.
+ * How this process became a volume's owner; the input for the fence certificate.
  *
- * @param committedNanos when the owner's view showed it
- * @param state what the former owner said when it had drained; null if it did not, or was not
- *     believed
+ * @param committedNanos when its view showed it as the owner
+ * @param state the previous owner's hand-over, or null if there was none or it was invalid
  * @param stateNanos when that arrived
  */
 record TakeOver(long committedNanos, Transfer.@Nullable State state, long stateNanos) {
-    /** Without a word of the former owner. */
+    /** A takeover without a hand-over. */
     static TakeOver alone(long committedNanos) {
         return new TakeOver(committedNanos, null, committedNanos);
     }
 
-    /** How long the volume should stay before it moves by itself. */
+    /** Returns the minimum time before the volume moves automatically again. */
     long dwellNanos(VolumeRecord record, MoveSettings settings) {
         if (state != null) {
             return state.handOver().dwellNanos();
@@ -32,7 +31,7 @@ record TakeOver(long committedNanos, Transfer.@Nullable State state, long stateN
         return record.former() == null ? 0 : settings.dwellMin().toNanos();
     }
 
-    /** The certificate of the change; none if the volume is new. */
+    /** Builds the certificate of the owner change. Empty for a new volume. */
     Optional<FenceCertificate> certificate(
             VolumeRecord record,
             boolean ticketsTaken,

@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes of one loop that wait for limits, of their own or of their pools. They come in one after
- * the other, a part of each, so that none of a pool starves. Owned by the volume shard.
+ * Schedules one loop's volumes that are throttled by their own or their pool's QoS limits. It
+ * admits one part per volume in round-robin order, so that no volume of a pool starves. Owned by
+ * the volume shard.
  */
 final class Throttle {
-    /** Timers that are set for less come too often; see {@link Pace} for why nothing is lost. */
+    /** The minimum timer delay. The credit of {@link Pace} compensates for it. */
     private static final long DELAY_NANOS_MIN = 1_000_000;
 
     private final Clock clock;
@@ -28,8 +29,8 @@ final class Throttle {
     private long timerNanos;
 
     /**
-     * @param holdMaxNanos longest that a part should wait; well below the age bound, since its
-     *     ticket is not new when it comes
+     * @param holdMaxNanos the longest that a part should wait; well below the age bound, since its
+     *     ticket has already aged on arrival
      */
     Throttle(Clock clock, Shard shard, PoolQuotas quotas, long holdMaxNanos) {
         this.clock = clock;
@@ -50,7 +51,7 @@ final class Throttle {
         return pools.computeIfAbsent(id, _ -> new LoopQuota(quotas.of(id)));
     }
 
-    /** A volume has to wait. */
+    /** Queues a throttled volume. */
     void await(VolumeTurns volume) {
         if (waiting.add(volume)) {
             volume.pool().enter();
@@ -88,7 +89,10 @@ final class Throttle {
         }
     }
 
-    /** Lets a part in, after which it is the others' turn; false if none may come in now. */
+    /**
+     * Admits one of a volume's parts, and moves the volume to the back. Returns false if none may
+     * pass now.
+     */
     private boolean call(VolumeTurns volume) {
         boolean hasMoved = volume.callNext();
         if (hasMoved || !volume.isWaiting()) {

@@ -4,8 +4,8 @@ import io.ashlar.volume.wire.HandOver;
 import java.util.List;
 
 /**
- * What one loop's volumes note admissions and aborts at (docs/protocol.md, "Tickets"). A ticket
- * above the tick of an admission was issued after it. Owned by that loop.
+ * The ticks with which one loop's volumes mark admissions and aborts (docs/protocol.md, "Tickets").
+ * A ticket above a mark was issued after the marked event. Owned by that loop.
  */
 final class Ticks {
     private final IssuedTicks issued;
@@ -15,13 +15,13 @@ final class Ticks {
         this.issued = issued;
     }
 
-    /** Notes that something happened which later tickets must be newer than; gives its tick. */
+    /** Marks an event that later tickets must be newer than, and returns its tick. */
     long mark() {
         marked = issued.current();
         return marked;
     }
 
-    /** A tick that is newer than everything that was marked. */
+    /** Returns a tick that is newer than every mark. */
     long fresh() {
         if (marked >= issued.current()) {
             issued.advance();
@@ -34,7 +34,7 @@ final class Ticks {
         return issued.ages();
     }
 
-    /** Whether the tick was issued within the age bound. Errs to no. */
+    /** Whether the tick was issued within the age bound. False if in doubt. */
     boolean isYoung(long tick) {
         return issued.isYoung(tick);
     }

@@ -8,19 +8,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which nodes a volume's commands come in, and whether it should move to one of them
- * (docs/protocol.md, "Moves"). Time is cut into slices. A volume moves when one other node had the
- * clear majority of both commands and bytes in each of several slices in a row. Hosts on different
- * nodes give no node such a majority, and one that switches back and forth breaks the row. A single
- * host that spreads its commands over other nodes, and sends none to the owner, has no path to the
- * owner: the volume moves to one of those nodes, which the host then prefers.
+ * Samples the ingresses of a volume's commands, and decides whether its ownership should follow
+ * them (docs/protocol.md, "Moves"). A volume moves when one other node has had a clear majority of
+ * both commands and bytes for several consecutive intervals. Hosts on different nodes produce no
+ * such majority, and a host that alternates breaks the run. A single host that spreads its commands
+ * over other nodes, and sends none to the owner, has no path to the owner: the volume moves to one
+ * of those nodes, which the host then prefers.
  *
- * <p>After every change of owner the volume stays for a dwell time. It doubles with each implicit
- * move that follows soon after the one before, so that flapping paths are followed ever more
- * slowly; a volume that stayed long begins anew. Owned by the volume shard.
+ * <p>After each owner change, the volume stays for a dwell time. That time doubles with each
+ * implicit move that closely follows the previous one, which damps flapping, and resets after a
+ * long stay. Owned by the volume shard.
  */
 final class TrafficWatch {
-    /** A volume that stayed for so many dwell times is settled. */
+    /** A stay of this many dwell times resets the dwell time. */
     private static final int SETTLED_DWELLS = 4;
 
     private static final class Share {
@@ -50,9 +50,9 @@ final class TrafficWatch {
     }
 
     /**
-     * The volume is served here from now on.
+     * Called when this owner starts serving.
      *
-     * @param dwell how long it should stay; 0 if nobody has owned it before
+     * @param dwell the minimum stay; 0 for a volume's first owner
      */
     void onServing(long now, long dwell) {
         servingNanos = now;
@@ -69,14 +69,14 @@ final class TrafficWatch {
         share.bytes += bytes;
     }
 
-    /** An attempt came to nothing; not again at once. */
+    /** Records a failed attempt, and delays the next one. */
     void onFailed(long now) {
         row = 0;
         refusing = favourite;
         notBeforeNanos = Math.max(notBeforeNanos, now + settings.dwellMin().toNanos());
     }
 
-    /** Where the volume should go, if anywhere. */
+    /** Closes the current interval if it is over. Returns the node to move to, or null. */
     @Nullable NodeId look(long now) {
         if (now - sliceNanos < settings.slice().toNanos()) {
             return null;
@@ -117,14 +117,14 @@ final class TrafficWatch {
         if (hasSeveralHosts || slice.containsKey(self)) {
             return null;
         }
-        // The lowest id, not the busiest node, so that the choice holds from slice to slice.
+        // The lowest id, not the busiest node, so that the choice is stable across intervals.
         return slice.keySet().stream()
                 .filter(node -> !node.equals(refusing))
                 .findFirst()
                 .orElse(null);
     }
 
-    /** How long the volume should stay where it goes now. */
+    /** Returns the dwell time for the next owner. */
     long nextDwellNanos(long now, boolean isImplicit) {
         long least = settings.dwellMin().toNanos();
         boolean isSettled = now - servingNanos > SETTLED_DWELLS * Math.max(dwellNanos, least);

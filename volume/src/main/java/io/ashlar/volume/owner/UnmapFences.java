@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request first waits for a read index. From then on the view includes the unmap, and {@link
  * MappingCheck} admits nothing more of the host. The request is answered once the host's admitted
- * parts are dropped or decided.
+ * parts have been dropped or have completed.
  */
 final class UnmapFences {
     private record Request(ProcessId from, long id) {}
@@ -63,7 +63,7 @@ final class UnmapFences {
         answerReady();
     }
 
-    /** The answer to a part that must not be issued again; null if it may be. */
+    /** Returns the reply for a part that must not be issued again, or null. */
     @Nullable ToIngress answerIfDropped(OwnedPart part) {
         return !draining.isEmpty() && isFenced(part) ? part.failed(IoError.NO_SUCH_VOLUME) : null;
     }
@@ -72,7 +72,7 @@ final class UnmapFences {
         return !mappings.isMapped(part.message.host()) && context.rules().has(Rule.UNMAP_DRAIN);
     }
 
-    /** Call whenever a part has been decided. */
+    /** Called whenever a part completes. */
     void answerReady() {
         if (!draining.isEmpty() && issuer.undecided().stream().noneMatch(this::isFenced)) {
             draining.forEach(request -> answer(request, true));
@@ -80,7 +80,7 @@ final class UnmapFences {
         }
     }
 
-    /** The volume is leaving this owner; the senders ask the next one. */
+    /** Redirects all requests to the next owner. */
     void cancelAll() {
         awaitingView.forEach(request -> answer(request, false));
         awaitingView.clear();

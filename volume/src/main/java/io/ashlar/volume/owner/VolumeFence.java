@@ -13,35 +13,34 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an owner knows about all hosts of one volume, and by that decides what may be admitted
+ * An owner's fence state for all hosts of one volume, from which it decides what may be admitted
  * (docs/protocol.md, "Changes of path" and "Moves").
  *
- * <p><b>Tickets of two owners.</b> After a planned move a command may be judged by the former
- * owner's ticket. All that the former owner did came before all that this one does, so its tickets
- * are taken as older than anything that happens here: one is good if the former owner would have
- * taken it at its end ({@link FormerFence}), and if nothing has been admitted or aborted here yet
- * for that host by another ingress, and nothing was reset. Hence F1 holds as if one owner had gone
- * on: whatever would have made the former owner refuse the command is either in what it handed
- * over, or has happened here.
+ * <p><b>Tickets of two owners.</b> After a planned move, a command may be admitted on the previous
+ * owner's ticket. Everything that owner did precedes everything this one does, so its tickets count
+ * as older than any event here. Such a ticket is valid if the previous owner would have accepted it
+ * at the hand-over ({@link FormerFence}), and there has been no reset here, and no admission or
+ * abort for that host through another ingress. F1 therefore holds as it would for a single owner:
+ * any event that would reject the command is either in the handed-over state or has happened here.
  */
 final class VolumeFence {
     private final OwnerContext context;
     private final SortedMap<String, HostFence> hosts = new TreeMap<>();
     private final @Nullable FormerFence former;
 
-    /** Whether an earlier epoch of this very process served, and handed on what it knew. */
+    /** Whether the state was inherited from an earlier epoch in which this same process served. */
     private final boolean isInherited;
 
-    /** Whether this process has served the volume without a break until now. */
+    /** Whether this process has served the volume continuously until now. */
     private boolean hasServed;
 
-    /** Own tickets up to this tick are of before the volume was served here. */
+    /** This owner's tickets up to this tick predate its serving. */
     private long servedAt;
 
-    /** Own tickets up to this tick are of before the last reset. */
+    /** This owner's tickets up to this tick predate the last reset. */
     private long resetAt;
 
-    /** Newest mark of hosts that were forgotten. */
+    /** The newest mark of the evicted hosts. */
     private long floorAt;
 
     VolumeFence(OwnerContext context, @Nullable FormerFence former) {
@@ -56,8 +55,8 @@ final class VolumeFence {
     }
 
     /**
-     * For a later access epoch of the same process: if it has served, it did all that was done
-     * meanwhile, so it knows it, and its tickets stay good. If it has not, they are of before.
+     * Returns the state for a later access epoch of the same process. If the process was serving,
+     * it has seen every event, so its tickets stay valid. Otherwise they predate its serving.
      */
     VolumeFence successor() {
         VolumeFence successor = new VolumeFence(context, former, hasServed);
@@ -69,7 +68,7 @@ final class VolumeFence {
     }
 
     /**
-     * Whether commands with tickets of before may be admitted, so that it is worth to hold them.
+     * Whether commands with earlier tickets may be admitted, so that queueing them is worthwhile.
      */
     boolean takesEarlierTickets() {
         return isInherited || former != null;
@@ -101,12 +100,15 @@ final class VolumeFence {
         return hosts.get(name);
     }
 
-    /** For callers that change them. */
+    /** Returns a copy, so that callers may modify the hosts. */
     List<HostFence> hosts() {
         return List.copyOf(hosts.values());
     }
 
-    /** Beyond the limit an idle host's marks become a floor for all: stricter, and bounded. */
+    /**
+     * Above the host limit, evicts an idle host. Its marks become a floor for all hosts, which is
+     * stricter and bounded.
+     */
     void forgetIfIdle(HostFence host) {
         if (hosts.size() > context.settings().hostsMax() && host.isIdle()) {
             floorAt = Math.max(floorAt, host.newestMark());
@@ -114,7 +116,7 @@ final class VolumeFence {
         }
     }
 
-    /** Tickets of before this moment are worth nothing by other paths, or by any. */
+    /** Invalidates earlier tickets on other paths or, for a reset, on all paths. */
     void noteAbort(String host, ProcessId ingress, boolean isReset) {
         long tick = context.ticks().mark();
         host(host).mark(ingress, tick);
@@ -126,7 +128,7 @@ final class VolumeFence {
     // ---- decisions
 
     /**
-     * @param pongTick newest tick of a ping that was answered to this owner on the connection
+     * @param pongTick the newest tick of this owner's pings that was answered on the connection
      */
     HostFence.Verdict verdict(OwnedPart part, long pongTick) {
         Stamp own = part.message.stamp();
@@ -138,7 +140,7 @@ final class VolumeFence {
         return part.host.verdict(part.from, tick, proven, Math.max(servedAt, floorAt), resetAt);
     }
 
-    /** Whether its ticket, by which it would be admitted, is older than the age bound. */
+    /** Whether the ticket on which the part would be admitted exceeds the age bound. */
     boolean isTooOld(OwnedPart part) {
         Stamp stamp = part.message.former();
         if (former != null && stamp != null && isByFormer(part)) {
@@ -147,7 +149,7 @@ final class VolumeFence {
         return !context.ticks().isYoung(part.message.stamp().tick());
     }
 
-    /** Whether only the former owner's ticket lets it in. */
+    /** Whether the part can be admitted only on the previous owner's ticket. */
     private boolean isByFormer(OwnedPart part) {
         Stamp stamp = part.message.former();
         return former != null
@@ -169,7 +171,7 @@ final class VolumeFence {
                 && former.isProven(part.host.name, part.from, stamp);
     }
 
-    /** Nothing has happened here yet that the command must be newer than. */
+    /** Whether nothing has happened at this owner that the command must be newer than. */
     private boolean isUntouched(OwnedPart part) {
         return !context.rules().has(Rule.HAND_OVER_ORDER)
                 || (hasNoReset() && part.host.markOfOthers(part.from) == 0);
@@ -179,9 +181,9 @@ final class VolumeFence {
         return resetAt == 0 && floorAt == 0;
     }
 
-    // ---- handing over
+    // ---- hand-over
 
-    /** What a successor must know, when nothing is undecided. */
+    /** Returns the state for the next owner. No part may be in flight. */
     HandOver handOver(long dwellNanos) {
         List<HandOver.HostMarks> marks = new ArrayList<>();
         for (HostFence host : hosts.values()) {
@@ -199,7 +201,7 @@ final class VolumeFence {
         return new HandOver(servedAt, resetAt, floor, context.ticks().ages(), marks, dwellNanos);
     }
 
-    /** How many parts wait on all connections. */
+    /** Returns the number of queued parts on all connections. */
     int waiting() {
         int count = 0;
         for (HostFence host : hosts.values()) {
@@ -210,7 +212,7 @@ final class VolumeFence {
         return count;
     }
 
-    /** Takes out all that waits. */
+    /** Removes and returns all queued parts. */
     Collection<OwnedPart> takeWaiting() {
         List<OwnedPart> waiting = new ArrayList<>();
         for (HostFence host : hosts.values()) {

@@ -7,12 +7,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections of one volume whose next part has to wait for the limits of the volume or its pool.
- * They come in one after the other, a part of each. Owned by the volume shard.
+ * Schedules one volume's connections whose next part is throttled by the volume's or the pool's QoS
+ * limits, admitting one part per connection in round-robin order. Owned by the volume shard.
  *
- * <p>What waits here is not admitted: it stays on its connection, where an abort, a reset, a change
- * of path or of reservations finds it, its ticket ages, and a move takes it along. Whatever the
- * fence says is asked again when its turn comes.
+ * <p>A throttled part is not admitted. It stays in its connection's queue, where aborts, resets,
+ * path changes, reservation changes and moves apply to it, and its ticket ages. The fence is
+ * checked again when its turn comes.
  */
 final class VolumeTurns {
     private record Turn(HostFence host, HostFence.Lane lane) {}
@@ -26,7 +26,7 @@ final class VolumeTurns {
     private QosLimits poolLimits = QosLimits.NONE;
     private boolean isLimited;
 
-    /** Whose turn it is. */
+    /** The connection being resumed. */
     private HostFence.@Nullable Lane called;
 
     VolumeTurns(int pool, Throttle throttle, Admission admission) {
@@ -40,9 +40,9 @@ final class VolumeTurns {
     }
 
     /**
-     * Goes by these limits from now on.
+     * Applies new limits.
      *
-     * @return whether they are others than before: then what waits may perhaps come in
+     * @return whether they changed, in which case queued parts may now pass
      */
     boolean set(QosLimits newLimits, QosLimits newPoolLimits, long now) {
         if (newLimits.equals(limits) && newPoolLimits.equals(poolLimits)) {
@@ -61,14 +61,14 @@ final class VolumeTurns {
         return true;
     }
 
-    /** Whether it costs nothing of what is limited, and need not wait behind what does. */
+    /** Whether the part consumes nothing that is limited, and so may bypass throttled parts. */
     boolean isFree(OwnedPart part) {
         return !isLimited || (own.isFree(part) && pool.isFree(part));
     }
 
     /**
-     * Whether it would wait for so long that its host does better to send it later. A guess, by how
-     * many others wait; the age bound holds in any case.
+     * Whether the part would wait so long that its host should retry later. An estimate from the
+     * queue lengths; the age bound applies regardless.
      */
     boolean isTooFarBack(HostFence.Lane lane, OwnedPart part) {
         if (!isLimited || !part.message.isFirst() || isFree(part)) {
@@ -80,8 +80,8 @@ final class VolumeTurns {
     }
 
     /**
-     * Whether a part that the fence would admit comes in now. If not, its connection waits for its
-     * turn.
+     * Whether a part that has passed the fence may be admitted now. If not, its connection is
+     * queued.
      */
     boolean pass(HostFence host, HostFence.Lane lane, OwnedPart part) {
         if (isFree(part)) {
@@ -118,14 +118,14 @@ final class VolumeTurns {
         return !turns.isEmpty();
     }
 
-    /** How long the connection whose turn it is must wait. */
+    /** Returns how long the next connection must wait. */
     long waitNanos(long now) {
         Turn next = turns.peek();
         OwnedPart part = next == null ? null : next.lane().waiting.peekFirst();
         return part == null ? 0 : waitNanos(part, now);
     }
 
-    /** Lets a part in of the connection whose turn it is; false if none may come in now. */
+    /** Admits one part of the next connection. Returns false if none may pass now. */
     boolean callNext() {
         for (Turn next = turns.poll(); next != null; next = turns.poll()) {
             next.lane().isInTurn = false;
@@ -136,9 +136,9 @@ final class VolumeTurns {
             }
             called = null;
             if (next.lane().isInTurn) {
-                return false; // it stands first again
+                return false; // still throttled, and at the front again
             }
-            // Nothing is left of it, or it waits for something else: the next one's turn.
+            // The connection is empty or waiting for something else, so try the next one.
         }
         return false;
     }

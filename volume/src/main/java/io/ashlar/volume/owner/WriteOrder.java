@@ -6,14 +6,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * One write at a time per block, in the order of admission (docs/protocol.md, "One write per
- * block"). A write keeps its range until it is decided, however often it is sent.
+ * Allows one write at a time per block, in admission order (docs/protocol.md, "One write per
+ * block"). A write holds its range until it completes, across retries.
  */
 final class WriteOrder {
-    /** Undecided writes by chunk, in the order of admission. */
+    /** Incomplete writes by chunk, in admission order. */
     private final SortedMap<Long, List<OwnedPart>> byChunk = new TreeMap<>();
 
-    /** Adds a write; true if it may be issued at once. */
+    /** Adds a write. Returns whether it may be issued immediately. */
     boolean add(OwnedPart part) {
         List<OwnedPart> queue = byChunk.computeIfAbsent(part.chunk(), _ -> new ArrayList<>());
         boolean isFree = isFree(queue, queue.size(), part);
@@ -21,7 +21,7 @@ final class WriteOrder {
         return isFree;
     }
 
-    /** Takes a decided write out; gives those that may now be issued. */
+    /** Removes a completed write, and returns those that may now be issued. */
     List<OwnedPart> remove(OwnedPart part) {
         List<OwnedPart> queue = byChunk.get(part.chunk());
         if (queue == null || !queue.remove(part)) {

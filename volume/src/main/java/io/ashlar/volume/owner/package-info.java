@@ -1,6 +1,6 @@
 /**
- * What the owner of a volume does: installs its access epoch, admits or refuses, issues to the
- * placement groups in order. Public here means: to this module.
+ * The volume owner: installs its access epoch, admits or rejects parts, and issues them to the
+ * placement groups in order. Public types are internal to this module.
  */
 @NullMarked
 package io.ashlar.volume.owner;

@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells associations what has changed for them: paths, volumes, sizes. There is one for each loop,
- * which looks at the loop's own volumes and is owned by it.
+ * Notifies associations of changes to their paths, volumes and sizes. Each loop owns one instance,
+ * for its own volumes.
  */
 public final class ChangeWatch {
     private final ProcessId self;
@@ -42,9 +42,9 @@ public final class ChangeWatch {
     }
 
     /**
-     * Looks for changes.
+     * Checks for changes.
      *
-     * @param nowAlive another object than last time if it has changed
+     * @param nowAlive a different instance from the last call's if the set has changed
      */
     public void look(ControlState view, SortedSet<NodeId> nowAlive, boolean isInTouch) {
         ControlState former = looked == null ? view : looked;
@@ -90,14 +90,14 @@ public final class ChangeWatch {
         return view.hosts().containsKey(view.knownName(host));
     }
 
-    /** By LUN, those of this loop. */
+    /** Returns the host's volumes on this loop, by LUN. */
     private SortedMap<Integer, VolumeInfo> volumes(ControlState view, String host) {
         SortedMap<Integer, VolumeInfo> own = new TreeMap<>(Visibility.volumes(view, host));
         own.values().removeIf(volume -> !share.has(volume.id()));
         return own;
     }
 
-    /** What hosts are told of room is made of it. */
+    /** Returns the total raw capacity, from which the capacity reported to hosts is derived. */
     private static long deviceBytes(ControlState view) {
         long bytes = 0;
         for (NodeRecord node : view.nodes().values()) {
@@ -135,7 +135,10 @@ public final class ChangeWatch {
         });
     }
 
-    /** Whatever is newer than the former view; states between them may have been skipped. */
+    /**
+     * Reports all reservation notices since the previous view. Intermediate states may have been
+     * skipped.
+     */
     private void tellReservations(
             ControlState former,
             ControlState view,

@@ -14,11 +14,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * When each process was last heard on the liveness lane. Owned by the first of the loops that serve
- * volumes; {@link #alive} and {@link #isHeard} are for any thread.
+ * Records when a message last arrived from each process on the liveness lane. Owned by the first
+ * volume loop; {@link #alive} and {@link #isHeard} may be called from any thread.
  */
 public final class Liveness {
-    /** After so many times the silence of a path, a former process is forgotten. */
+    /** A replaced process is dropped after this many path timeouts. */
     private static final int FORMER_SILENCES = 10;
 
     private final ProcessId self;
@@ -26,7 +26,9 @@ public final class Liveness {
     private final long pathSilenceMaxNanos;
     private final ConcurrentSkipListMap<ProcessId, Long> heardNanos = new ConcurrentSkipListMap<>();
 
-    /** Processes that were never heard, and since when somebody has been asking for them. */
+    /**
+     * Processes from which nothing has ever arrived, with the time of the first query about them.
+     */
     private final SortedMap<ProcessId, Long> missedNanos = new TreeMap<>();
 
     private volatile SortedSet<NodeId> alive;
@@ -43,7 +45,10 @@ public final class Liveness {
         missedNanos.remove(process);
     }
 
-    /** How long a process has been silent; one that was never heard counts from the first ask. */
+    /**
+     * Returns the time since a process's last message, or since the first query if it never sent
+     * one.
+     */
     long silentNanos(ProcessId process) {
         if (process.equals(self)) {
             return 0;
@@ -53,7 +58,7 @@ public final class Liveness {
         return now - (heard != null ? heard : missedNanos.computeIfAbsent(process, _ -> now));
     }
 
-    /** Whether a process was heard at all, not longer ago than this. */
+    /** Whether a message from the process arrived within this time. */
     public boolean isHeard(ProcessId process, long silenceMaxNanos) {
         if (process.equals(self)) {
             return true;
@@ -62,7 +67,7 @@ public final class Liveness {
         return heard != null && clock.nanos() - heard <= silenceMaxNanos;
     }
 
-    /** Counts silence anew: this process itself did not run, or did not look, until now. */
+    /** Restarts all timeouts, after this process itself was paused. */
     void restart() {
         long now = clock.nanos();
         heardNanos.replaceAll((_, _) -> now);
@@ -70,16 +75,16 @@ public final class Liveness {
     }
 
     /**
-     * The registered nodes whose registered process was heard lately, this one included: the same
-     * object until that changes.
+     * Returns the reachable registered nodes, including this one. The instance changes only when
+     * the set does.
      */
     public SortedSet<NodeId> alive() {
         return alive;
     }
 
-    /** Takes a new look. */
+    /** Recomputes the reachable nodes. */
     public void refresh(ControlState view) {
-        // Former processes are forgotten; those that the view does not know yet are few.
+        // Drop replaced processes. Those that are newer than the view are few.
         heardNanos.keySet().removeIf(process -> isFormer(process, view));
         missedNanos.keySet().removeIf(process -> isFormer(process, view));
         SortedSet<NodeId> now = new TreeSet<>();

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the volumes of owners that are gone to nodes that are there (docs/protocol.md, "One
- * owner"), and those of owners that do not reach what they need to others that do ("Broken links").
- * Runs on every node and acts on the one whose engine leads; if two do, the compare-and-set on the
- * access epoch decides. Owned by the volume shard.
+ * Reassigns the volumes of failed owners to live nodes (docs/protocol.md, "One owner"), and those
+ * of owners with broken links to better connected ones ("Broken links"). Runs on every node but
+ * acts only on the Raft leader; if there are two, the compare-and-set on the access epoch decides.
+ * Owned by the volume shard.
  */
 public final class OwnershipSupervisor {
     private static final Logger LOG = LoggerFactory.getLogger(OwnershipSupervisor.class);
@@ -39,10 +39,13 @@ public final class OwnershipSupervisor {
     private final long silenceMaxNanos;
     private final long stallNanos;
 
-    /** Volumes with a proposal in flight, and to which node. */
+    /** Volumes with a proposal in flight, and their proposed owners. */
     private final SortedMap<VolumeId, NodeId> proposals = new TreeMap<>();
 
-    /** Since when nodes have not followed the log: they may be heard, and see nothing new. */
+    /**
+     * Since when each node has not been following the Raft log. Such a node may be reachable but
+     * have a stale view.
+     */
     private final SortedMap<NodeId, Long> lostSinceNanos = new TreeMap<>();
 
     private long lookedNanos;
@@ -72,13 +75,14 @@ public final class OwnershipSupervisor {
         boolean wasStalled = now - lookedNanos > stallNanos;
         lookedNanos = now;
         if (wasStalled) {
-            // What the others sent meanwhile is still to be read; nobody is to blame but us.
+            // This process was paused, so the peers' messages may still be unread.
             liveness.restart();
             lostSinceNanos.clear();
         }
         if (!metadata.isLeader() || isDeaf.getAsBoolean()) {
             lostSinceNanos.clear();
-            return; // but every node listens to all, so a new leader knows who is silent
+            return; // every node tracks liveness, so a new leader already knows which nodes are
+                    // down
         }
         ControlState view = metadata.state();
         lookWhoFollows(view, now);
@@ -99,7 +103,7 @@ public final class OwnershipSupervisor {
         }
     }
 
-    /** How badly nodes are placed to own volumes, looked up once for each pool. */
+    /** Caches how badly each node's broken links affect each pool. */
     private static final class Hindrances {
         private final Links links;
         private final ControlState view;
@@ -129,7 +133,7 @@ public final class OwnershipSupervisor {
         }
     }
 
-    /** Null if the owner is fine. */
+    /** Returns why the volume needs a new owner, or null. */
     private @Nullable String reasonToMove(VolumeRecord volume, ControlState view) {
         ProcessId owner = volume.owner();
         NodeRecord node = view.nodes().get(owner.node());
@@ -148,8 +152,8 @@ public final class OwnershipSupervisor {
     }
 
     /**
-     * The healthy node whose links hinder it least, and of these the one with the fewest volumes;
-     * the former owner's node before others.
+     * Chooses the healthy node least affected by broken links, then the one with the fewest
+     * volumes, then the previous owner's node.
      */
     private @Nullable NodeRecord heir(
             VolumeRecord volume, ControlState view, Hindrances hindrances) {

@@ -12,15 +12,15 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Path states, as every node computes them from its view and what it hears (docs/protocol.md, "One
+ * Computes path states from this node's view and its peers' liveness (docs/protocol.md, "One
  * owner").
  */
 public final class Paths {
     private Paths() {}
 
     /**
-     * @param alive nodes that were heard lately
-     * @param isInTouch whether this node has touch with the cluster
+     * @param alive the reachable nodes
+     * @param isInTouch whether this node can reach the cluster
      */
     public static SortedMap<NodeId, PathState> of(
             VolumeRecord volume,

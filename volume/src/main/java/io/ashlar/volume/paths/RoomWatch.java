@@ -4,11 +4,11 @@ import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.ingress.Ingress;
 
 /**
- * Warns hosts when there is little room left for what volumes take: once, until there was clearly
- * more again. Each node warns those that are with it. Owned by the volume shard.
+ * Warns this node's hosts when free space is low: once, and again only after it has clearly
+ * recovered. Owned by the volume shard.
  */
 public final class RoomWatch {
-    /** So much more than the mark must be free before hosts are warned again, in percent. */
+    /** The hysteresis, in percent of capacity. */
     private static final int MARGIN_PERCENT = 2;
 
     private final Ingress ingress;
@@ -20,7 +20,7 @@ public final class RoomWatch {
         this.scarcePercent = scarcePercent;
     }
 
-    /** Takes a look; call it a few times a second. */
+    /** Checks the free space. Called a few times a second. */
     public void look(int freePercent) {
         if (freePercent > scarcePercent + MARGIN_PERCENT) {
             isScarce = false;

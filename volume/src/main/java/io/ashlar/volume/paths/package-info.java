@@ -1,6 +1,6 @@
 /**
- * Which nodes are alive, what hosts see of that, and who should own what. Public here means: to
- * this module.
+ * Node liveness, the path states that hosts see, and failover of volume ownership. Public types are
+ * internal to this module.
  */
 @NullMarked
 package io.ashlar.volume.paths;

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handler of a listening socket that closes connections beyond a limit. It does so on the accepting
- * thread: connections that waited for a busy event loop to refuse them would hold any number of
- * file descriptors meanwhile.
+ * A listening socket's handler that closes connections beyond a limit. It runs on the accepting
+ * thread, since connections waiting for a busy event loop to reject them could exhaust the file
+ * descriptors.
  */
 public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
@@ -32,7 +32,7 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object accepted) {
         Channel child = (Channel) accepted;
         if (!(child.remoteAddress() instanceof InetSocketAddress peer)) {
-            child.unsafe().closeForcibly(); // gone already
+            child.unsafe().closeForcibly(); // already closed
             return;
         }
         InetAddress source = peer.getAddress();

@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Counts connections, so that who opens many keeps nobody else out: one object for those that are
- * in login, one for all that are open. Safe for use by any thread.
+ * Limits connections in total and per source, so that one client cannot lock out the others. One
+ * instance counts connections in login, another all open ones. Thread-safe.
  */
 public final class Places {
     private static final int IPV6_BYTES = 16;
@@ -22,8 +22,8 @@ public final class Places {
     private int all;
 
     /**
-     * @param max over all sources
-     * @param perSourceMax of one IPv4 address or IPv6 subnet of 64 bits
+     * @param max the total limit
+     * @param perSourceMax the limit per IPv4 address or IPv6 /64 subnet
      */
     public Places(int max, int perSourceMax) {
         this.max = max;
@@ -31,9 +31,9 @@ public final class Places {
     }
 
     /**
-     * Lets one more in, unless that would be one too many.
+     * Tries to acquire a slot.
      *
-     * @return whether it is in; then {@link #leave} must follow
+     * @return whether it succeeded, in which case {@link #leave} must follow
      */
     public synchronized boolean enter(InetAddress address) {
         String source = source(address);
@@ -46,18 +46,18 @@ public final class Places {
         return true;
     }
 
-    /** One that entered needs its place no more. */
+    /** Releases a slot. */
     public synchronized void leave(InetAddress address) {
         bySource.computeIfPresent(source(address), (_, count) -> count == 1 ? null : count - 1);
         all--;
     }
 
-    /** How many are taken. */
+    /** Returns the number of slots in use. */
     public synchronized int size() {
         return all;
     }
 
-    /** How many sources are remembered: those that have places, no others. */
+    /** Returns the number of tracked sources, which are those that hold a slot. */
     synchronized int sourceCount() {
         return bySource.size();
     }

@@ -26,13 +26,13 @@ public final class TransportLoops implements AutoCloseable {
         this.channelType = channelType;
     }
 
-    /** Loops that exist; {@code channelType} is the server channel that fits them. */
+    /** Wraps existing loops. {@code channelType} is the server channel type that matches them. */
     public static TransportLoops of(
             EventLoopGroup group, Class<? extends ServerChannel> channelType) {
         return new TransportLoops(group, channelType);
     }
 
-    /** New loops: epoll where its native library is on the class path, else NIO. */
+    /** Creates loops, using epoll if its native library is available and NIO otherwise. */
     public static TransportLoops create(int threads) {
         return Epoll.isAvailable()
                 ? new TransportLoops(
@@ -51,7 +51,7 @@ public final class TransportLoops implements AutoCloseable {
         return channelType;
     }
 
-    /** Stops the loops; what is still open on them is closed. */
+    /** Stops the loops, closing their channels. */
     @Override
     public void close() {
         group.shutdownGracefully(QUIET_MILLIS, STOP_MILLIS, TimeUnit.MILLISECONDS)

@@ -1,6 +1,4 @@
-/**
- * What front ends share of their sockets: the event loops, and how many connections there may be.
- */
+/** Socket handling that the front ends share: event loops, listeners and connection limits. */
 @NullMarked
 package io.ashlar.volume.transport;
 

@@ -14,9 +14,9 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a part of a host's command does: at most one request of one placement group. */
+/** The operation of one part of a host command: at most one request to one placement group. */
 public sealed interface Action {
-    /** Sectors are the finest unit of hosts, in bytes. */
+    /** The smallest unit that hosts address, in bytes. */
     int SECTOR_BYTES = 512;
 
     /**
@@ -31,7 +31,7 @@ public sealed interface Action {
     /**
      * Writes inside one chunk; units as in {@link Read}.
      *
-     * @param checksums CRC-32C of each piece of the data that lies in one 4 KiB block
+     * @param checksums CRC-32C of each piece of the data that falls in one 4 KiB block
      */
     record Write(long chunk, int offset, Payload data, int[] checksums) implements Action {}
 
@@ -39,10 +39,11 @@ public sealed interface Action {
     record OrWrite(long chunk, int offset, Payload data, int[] checksums) implements Action {}
 
     /**
-     * Writes one logical block if it holds what it is compared with; its place is the mark's.
+     * Writes one logical block, at the mark's offset, if its contents match.
      *
-     * @param checksums CRC-32C of what is compared, and of what is written
-     * @param answered commands for this place whose answers the host had before it sent this one
+     * @param checksums the CRC-32C of the compare data and of the write data
+     * @param answered earlier commands for this block whose responses the host had received before
+     *     sending this one
      */
     record CompareAndWrite(
             long chunk,
@@ -53,39 +54,39 @@ public sealed interface Action {
             List<CompareMark.Command> answered)
             implements Action {}
 
-    /** The host has the answer of the command that left the mark. */
+    /** Clears the mark of a command whose response the host has received. */
     record Settle(long chunk, CompareMark mark) implements Action {}
 
     /** Makes whole 4 KiB blocks of one chunk read as zeros. */
     record Trim(long chunk, int firstBlock, int blocks) implements Action {}
 
     /**
-     * Asks whether what is kept of the volume already (ADR 15) is what is in these ranges now.
-     * Answered by the layer, or by nothing.
+     * Queries whether an existing copy point (ADR 15) has these ranges' current contents. The reply
+     * is its layer, or empty.
      */
     record FindCopyPoint(List<ByteRange> ranges) implements Action {}
 
-    /** Gives the volume a new layer with nothing beneath it. */
+    /** Gives the volume a new, empty layer stack. */
     record Format() implements Action {}
 
-    /** Everything of this host that was admitted before is decided. */
+    /** Waits for all of the host's earlier admitted writes. */
     record Flush() implements Action {}
 
     /** Changes the volume's reservations. */
     record ChangeReservations(ReservationChange change) implements Action {}
 
-    /** What it is to a reservation. */
+    /** Returns its access class for reservations. */
     default AccessKind accessKind() {
         return switch (this) {
             case Read _, FindCopyPoint _ -> AccessKind.READ;
             case Write _, OrWrite _, CompareAndWrite _, Trim _, Format _, Flush _ ->
                     AccessKind.WRITE;
-            // A settling tells of what was permitted, and changes no contents.
+            // A settle request refers to an already permitted command, and changes no data.
             case Settle _, ChangeReservations _ -> AccessKind.OTHER;
         };
     }
 
-    /** Whether it changes what is read, or may. */
+    /** Whether it may change the volume's contents. */
     default boolean isWriting() {
         return switch (this) {
             case Write _, OrWrite _, CompareAndWrite _, Trim _, Format _ -> true;
@@ -93,7 +94,7 @@ public sealed interface Action {
         };
     }
 
-    /** Bytes of data that it moves. */
+    /** Returns the bytes of data that it transfers. */
     default int dataBytes() {
         return switch (this) {
             case Read read -> read.length();
@@ -229,7 +230,7 @@ public sealed interface Action {
         return new Write(chunk, offset, data, checksums);
     }
 
-    /** How many 4 KiB blocks a range touches. */
+    /** Returns the number of 4 KiB blocks that a range touches. */
     static int pieces(long offset, int length) {
         int head = (int) (offset % Sizes.BLOCK_BYTES);
         return (head + length + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;

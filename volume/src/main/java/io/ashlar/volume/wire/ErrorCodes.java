@@ -3,7 +3,7 @@ package io.ashlar.volume.wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.volume.IoError;
 
-/** Codes of {@link IoError} between nodes; they do not follow the order of the enum. */
+/** The wire codes of {@link IoError}, which are independent of the enum's order. */
 final class ErrorCodes {
     private ErrorCodes() {}
 

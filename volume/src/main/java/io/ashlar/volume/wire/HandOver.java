@@ -7,16 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an owner knows at the moment when it has drained and admits nothing more, so that its
- * successor can judge its tickets by the very same rules (docs/protocol.md, "Moves"). All ticks are
- * the sender's.
+ * An owner's fence state once it has drained and stopped admitting, with which its successor
+ * validates its tickets by the same rules (docs/protocol.md, "Moves"). All ticks are the sender's.
  *
- * @param servedAt tickets up to this one are of before the sender served
- * @param resetAt tickets up to this one are of before the last reset
- * @param floorAt newest mark of hosts that are not listed
- * @param ages when ticks were issued, by their age at this moment, oldest first
- * @param hosts what hosts were last admitted or aborted at, and by which ingress
- * @param dwellNanos how long the volume should stay at the new owner before it moves by itself
+ * @param servedAt tickets up to this one predate the sender's serving
+ * @param resetAt tickets up to this one predate the last reset
+ * @param floorAt the newest mark of the hosts that are not listed
+ * @param ages the current ages of issued ticks, oldest first
+ * @param hosts each host's latest admissions or aborts, by ingress
+ * @param dwellNanos the minimum time before the volume moves automatically again
  */
 public record HandOver(
         long servedAt,
@@ -25,10 +24,10 @@ public record HandOver(
         List<Age> ages,
         List<HostMarks> hosts,
         long dwellNanos) {
-    /** Hosts in one message; what is more becomes part of the floor, which is stricter. */
+    /** Maximum hosts per message. The rest are merged into the floor, which is stricter. */
     public static final int HOSTS_MAX = 2_048;
 
-    /** As many as an owner keeps of its own. */
+    /** Equal to the number of ticks that an owner tracks. */
     public static final int AGES_MAX = 128;
 
     private static final int AGE_BYTES = 16;
@@ -47,13 +46,13 @@ public record HandOver(
     public record Age(long tick, long nanos) {}
 
     /**
-     * The newest mark of a host, and the newest of any other ingress: all that the rule for a
-     * change of ingress asks for.
+     * A host's newest mark, and its newest through any other ingress, which is all that the path
+     * change rule needs.
      *
-     * @param ingress of the newest mark
+     * @param ingress the ingress of the newest mark
      */
     public record HostMarks(String host, ProcessId ingress, long newest, long newestOfOthers) {
-        /** The newest mark of any other ingress than this one. */
+        /** Returns the newest mark through any ingress other than the given one. */
         public long ofOthers(ProcessId other) {
             return ingress.equals(other) ? newestOfOthers : newest;
         }

@@ -6,24 +6,23 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What the volumes of a pool with limits make of them at one owner. Told to all nodes with the
- * signs of life, so that they divide the limits among them.
+ * One owner's demand on a pool's QoS limits. Broadcast with each ticket, so that the owners can
+ * divide the limits.
  *
- * @param pool its id
- * @param commands of which there is a limit
- * @param bytes of their data
+ * @param pool the pool's id
+ * @param commands the demand on the IOPS limit
+ * @param bytes the demand on the bandwidth limit
  */
 public record PoolDemand(int pool, Demand commands, Demand bytes) implements PeerMessage {
     public static final int TYPE = 0x0501;
 
     /**
-     * Of one limit.
+     * The demand on one limit.
      *
-     * @param perSecond what was used lately
-     * @param volumes how many volumes have waited for more
+     * @param perSecond the recent usage
+     * @param volumes the number of throttled volumes
      */
     public record Demand(long perSecond, int volumes) {
-        /** Whether there is any. */
         public boolean isNone() {
             return perSecond == 0 && volumes == 0;
         }

@@ -5,15 +5,15 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PeerMessage;
 
 /**
- * Sends this module's messages of the data lane. What goes to this node itself arrives as well, in
- * order, in a later task of the volume shard.
+ * Sends this module's data lane messages. Messages to this node itself are delivered in order, in a
+ * later task of the volume shard.
  */
 public interface Post {
     ProcessId self();
 
-    /** False if no stream stands: nothing was sent. */
+    /** Returns false if no stream is established, in which case nothing was sent. */
     boolean send(NodeId to, PeerMessage message);
 
-    /** To every registered node that can be reached, this one included. */
+    /** Sends to every reachable registered node, including this one. */
     void broadcast(PeerMessage message);
 }

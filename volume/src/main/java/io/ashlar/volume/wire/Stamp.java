@@ -4,16 +4,16 @@ import io.ashlar.common.ProcessId;
 import io.netty.buffer.ByteBuf;
 
 /**
- * How new a command is in the numbering of one owner process, as its ingress knows it. It never
- * gets newer: whoever forwards a command sends the stamp that it came with.
+ * An upper bound on a command's age, in the ticks of one owner process. It is never refreshed: a
+ * forwarded command keeps its original stamp.
  *
- * @param issuer whose ticks these are
- * @param tick the ticket: the newest tick that the ingress held when the command could not yet have
- *     arrived, 0 if none
+ * @param issuer the process that issued the ticks
+ * @param tick the ticket: the newest tick that the ingress held before the command can have
+ *     arrived, or 0
  * @param provenTick the newest tick that the ingress held at the start of the last round trip that
- *     the host has completed on the command's connection, 0 if none
- * @param answersPings whether the owner can ask for another round trip. If not, it refuses the
- *     command instead, and the host's retry is one
+ *     the host completed on the command's connection, or 0
+ * @param answersPings whether the owner can request another round trip. If not, it rejects the
+ *     command, and the host's retry serves as one
  */
 public record Stamp(ProcessId issuer, long tick, long provenTick, boolean answersPings) {
     /**

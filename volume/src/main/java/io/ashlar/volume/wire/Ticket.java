@@ -5,10 +5,10 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 
 /**
- * A node's newest ticket as owner (docs/protocol.md, "Tickets"), and its sign of life. It is of the
- * process that sent it.
+ * The sending process's newest ticket as owner (docs/protocol.md, "Tickets"), which is also its
+ * heartbeat.
  *
- * @param tick rises by one or more about every second, from 1
+ * @param tick starts at 1, and increases at least about once a second
  */
 public record Ticket(long tick) implements PeerMessage {
     public static final int TYPE = 0x0500;

@@ -14,17 +14,17 @@ import io.ashlar.volume.VolumeTotals;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What an owner sends to an ingress. Answers name the incarnation that they are for, since numbers
- * begin anew with every process.
+ * A message from an owner to an ingress. Replies name the incarnation that they are for, since ids
+ * restart with each process.
  */
 public sealed interface ToIngress extends PeerMessage {
     /**
-     * What says which of the ingress's loops it is for: the number of what it answers, or the id of
-     * the volume. {@link RepliesLost} is for all.
+     * Returns the value that routes the message to a loop: the id of the request, or of the volume.
+     * {@link RepliesLost} goes to all loops.
      */
     long subject();
 
-    /** A part is done; data and checksums are of a read, else empty. */
+    /** A part succeeded. Data and checksums are empty except for a read. */
     record PartDone(long incarnation, long part, Payload data, int[] checksums)
             implements ToIngress {
         public static final int TYPE = 0x0410;
@@ -55,7 +55,7 @@ public sealed interface ToIngress extends PeerMessage {
         }
     }
 
-    /** A part is decided, and not done. */
+    /** A part failed. */
     record PartFailed(long incarnation, long part, IoError error) implements ToIngress {
         public static final int TYPE = 0x0411;
 
@@ -82,10 +82,10 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /**
-     * A part was refused, or given up by an owner that is deposed: {@link IoError#FENCED}.
+     * A part was rejected, or abandoned by a deposed owner: {@link IoError#FENCED}.
      *
-     * @param accessEpoch repeating it makes sense when an owner of at least this epoch serves
-     * @param serving whether the sender serves the volume at that epoch
+     * @param accessEpoch a retry can succeed once an owner with at least this epoch is serving
+     * @param serving whether the sender is serving the volume at that epoch
      * @param tick a fresh ticket of the sender
      */
     record PartRefused(
@@ -126,7 +126,10 @@ public sealed interface ToIngress extends PeerMessage {
         }
     }
 
-    /** Answers a {@link ToOwner.Control}; not {@code done} means: ask the owner that serves. */
+    /**
+     * The reply to a {@link ToOwner.Control}. If not {@code done}, the request must be resent to
+     * the serving owner.
+     */
     record ControlDone(long incarnation, long id, boolean done) implements ToIngress {
         public static final int TYPE = 0x0413;
 
@@ -151,7 +154,7 @@ public sealed interface ToIngress extends PeerMessage {
         }
     }
 
-    /** Asks for a host's sign of life on a connection, and brings a fresh ticket. */
+    /** Requests a ping of the host on a connection, and carries a fresh ticket. */
     record Ping(long incarnation, VolumeId volume, long connection, long tick)
             implements ToIngress {
         public static final int TYPE = 0x0414;
@@ -181,7 +184,7 @@ public sealed interface ToIngress extends PeerMessage {
         }
     }
 
-    /** The sender serves a volume; {@code tick} is a ticket that it will take. */
+    /** Announces that the sender is serving a volume. {@code tick} is a ticket that it accepts. */
     record Serving(VolumeId volume, long accessEpoch, long tick) implements ToIngress {
         public static final int TYPE = 0x0415;
 
@@ -207,12 +210,12 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /**
-     * A volume was reset, by the association of that number at that ingress. Answered by {@link
-     * ToOwner.ResetTold}; sent again when a stream begins, since the former may have lost it.
+     * A volume was reset by the given association at the given ingress. Confirmed by {@link
+     * ToOwner.ResetTold}, and resent on each new stream.
      *
-     * @param accessEpoch the owner's
-     * @param number of this reset among those of the owner at that epoch
-     * @param tick the newest ticket, later than the reset: hosts can go on with it
+     * @param accessEpoch the owner's access epoch
+     * @param number the reset's sequence number at that epoch
+     * @param tick a ticket issued after the reset, with which hosts can continue
      */
     record VolumeReset(
             VolumeId volume,
@@ -271,7 +274,7 @@ public sealed interface ToIngress extends PeerMessage {
         }
     }
 
-    /** The stream by which answers go broke; some may be lost. */
+    /** The owner's stream broke, so replies may have been lost. */
     record RepliesLost() implements ToIngress {
         public static final int TYPE = 0x0417;
 
@@ -292,8 +295,8 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /**
-     * A part was not admitted by the sender, and never will be: an owner of at least this access
-     * epoch is the one to decide about it, by the stamp that it has.
+     * The sender has not admitted a part and never will. It must be forwarded, with its original
+     * stamp, to an owner with at least this access epoch.
      */
     record PartMoved(long incarnation, long part, long accessEpoch) implements ToIngress {
         public static final int TYPE = 0x0418;
@@ -363,10 +366,10 @@ public sealed interface ToIngress extends PeerMessage {
     }
 
     /**
-     * Answers a {@link ToOwner.Barrier}.
+     * The reply to a {@link ToOwner.Barrier}.
      *
-     * @param accessEpoch at which the volume stands still; 0 if it does not
-     * @param problem why not, for people; else empty
+     * @param accessEpoch the epoch at which the volume is quiesced, or 0 if it is not
+     * @param problem the human-readable reason if it is not, else empty
      */
     record BarrierAnswer(
             long incarnation, long id, VolumeId volume, long accessEpoch, String problem)

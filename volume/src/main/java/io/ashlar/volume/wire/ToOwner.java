@@ -10,27 +10,28 @@ import io.ashlar.volume.Reset;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** What an ingress sends to the owner of a volume. */
+/** A message from an ingress to a volume's owner. */
 public sealed interface ToOwner extends PeerMessage {
     VolumeId volume();
 
-    /** Longest host name, in bytes of UTF-8: iSCSI and NVMe both end at 223. */
+    /** Maximum host name length in bytes of UTF-8. iSCSI and NVMe names both have at most 223. */
     int HOST_BYTES_MAX = 256;
 
     /**
-     * A part of a host's command. Numbers are the ingress process's own and never reused by it.
+     * A part of a host command. The ids are assigned by the ingress process, which never reuses
+     * them.
      *
-     * @param part the part
-     * @param association the association
-     * @param connection the connection by which it came
-     * @param command the command that it is a part of
+     * @param part the part's id
+     * @param association the association's id
+     * @param connection the id of the connection on which it arrived
+     * @param command the id of its command
      * @param host the host's name
      * @param initiatorPort the initiator port of its association
      * @param volume the volume
-     * @param isFirst whether it is the first part of its command, by which that is counted
-     * @param stamp how new it is, for the owner that it is sent to
-     * @param former how new it is for the owner before, if that one handed the volume over
-     * @param action what to do
+     * @param isFirst whether it is its command's first part, by which the command is counted
+     * @param stamp its stamp for the addressed owner
+     * @param former its stamp for the previous owner, if that one handed the volume over
+     * @param action the operation
      */
     record Part(
             long part,
@@ -84,25 +85,25 @@ public sealed interface ToOwner extends PeerMessage {
         }
     }
 
-    /** Which parts a {@link Control} is about. */
+    /** The parts that a {@link Control} covers. */
     enum Scope {
-        /** Parts of the ingress up to a number: their answers may have been lost. */
+        /** The ingress's parts up to an id, whose replies may have been lost. */
         SETTLE(1),
-        /** One command; the host is told that it is aborted. */
+        /** One command, which the host is aborting. */
         ABORT(2),
-        /** All of a connection that is gone. */
+        /** All parts of a closed connection. */
         CONNECTION(3),
-        /** All of an association that ends. */
+        /** All parts of a closing association. */
         ASSOCIATION(4),
-        /** All of everybody; the volume is reset. */
+        /** All parts, for a logical unit reset. */
         RESET(5),
-        /** The same, as a hard reset. */
+        /** All parts, for a hard reset. */
         TARGET_RESET(6),
-        /** The same, as a loss of power. */
+        /** All parts, for a power-on reset. */
         POWER_ON_RESET(7),
-        /** All of everybody; nothing else is reset. */
+        /** All parts, without a reset. */
         CLEAR(8),
-        /** All of an association, which goes on without its session reservation. */
+        /** All parts of an association, which stays open but loses its SPC-2 reservation. */
         NEXUS(9);
 
         private final int code;
@@ -111,7 +112,7 @@ public sealed interface ToOwner extends PeerMessage {
             this.code = code;
         }
 
-        /** The one that asks for a reset. */
+        /** Returns the scope for a reset. */
         public static Scope of(Reset reset) {
             return switch (reset) {
                 case LOGICAL_UNIT -> RESET;
@@ -120,7 +121,7 @@ public sealed interface ToOwner extends PeerMessage {
             };
         }
 
-        /** What is reset; null if nothing is. */
+        /** Returns the kind of reset, or null. */
         public @Nullable Reset reset() {
             return switch (this) {
                 case RESET -> Reset.LOGICAL_UNIT;
@@ -130,12 +131,14 @@ public sealed interface ToOwner extends PeerMessage {
             };
         }
 
-        /** Whether it ends the commands of all associations. */
+        /** Whether it covers the commands of all associations. */
         public boolean isOfAll() {
             return this == CLEAR || reset() != null;
         }
 
-        /** Whether a host is told that something will not take effect, by any path. */
+        /**
+         * Whether the reply guarantees to a host that a command will not take effect on any path.
+         */
         public boolean isPromise() {
             return this == ABORT || this == NEXUS || isOfAll();
         }
@@ -151,11 +154,12 @@ public sealed interface ToOwner extends PeerMessage {
     }
 
     /**
-     * Drops parts that are not issued, and asks to be told when those that are issued are decided.
+     * Drops the covered parts that are not issued, and requests a reply once the issued ones have
+     * completed.
      *
-     * @param id of this request; asked again until answered
-     * @param subject a part's number for SETTLE, a command's for ABORT, a connection's for
-     *     CONNECTION, else 0
+     * @param id the request's id; it is resent until answered
+     * @param subject a part id for SETTLE, a command id for ABORT, a connection id for CONNECTION,
+     *     else 0
      */
     record Control(
             long id, VolumeId volume, Scope scope, String host, long association, long subject)
@@ -206,7 +210,7 @@ public sealed interface ToOwner extends PeerMessage {
     /**
      * A host has answered a ping on a connection.
      *
-     * @param ownerIncarnation which process of the owner's node the tick is of
+     * @param ownerIncarnation the owner process that issued the tick
      * @param tick the newest tick that the ingress held when it sent the ping
      */
     record Pong(VolumeId volume, String host, long connection, long ownerIncarnation, long tick)
@@ -261,11 +265,11 @@ public sealed interface ToOwner extends PeerMessage {
     }
 
     /**
-     * Asks the owner to drain a volume and hold it, since its layers are to change; answered by
-     * {@link ToIngress.BarrierAnswer}.
+     * Requests that the owner drain and hold a volume for a layer change. Answered by {@link
+     * ToIngress.BarrierAnswer}.
      *
-     * @param id of this request
-     * @param isOver the change will not come, or was refused: the owner goes on. Not answered
+     * @param id the request's id
+     * @param isOver the change was abandoned or rejected, so the owner resumes; not answered
      */
     record Barrier(long id, VolumeId volume, boolean isOver) implements ToOwner {
         public static final int TYPE = 0x0404;
@@ -288,10 +292,10 @@ public sealed interface ToOwner extends PeerMessage {
     }
 
     /**
-     * The sender's hosts know of a reset, and of all before it.
+     * Confirms that the sender's hosts were notified of a reset and all earlier ones.
      *
-     * @param accessEpoch as in the {@link ToIngress.VolumeReset} that told of it
-     * @param number likewise
+     * @param accessEpoch from the {@link ToIngress.VolumeReset}
+     * @param number from the same message
      */
     record ResetTold(VolumeId volume, long accessEpoch, long number) implements ToOwner {
         public static final int TYPE = 0x0405;
@@ -314,9 +318,9 @@ public sealed interface ToOwner extends PeerMessage {
     }
 
     /**
-     * Asks what the process has counted of a volume that it owns, or has owned.
+     * Requests the process's I/O totals for a volume that it owns or has owned.
      *
-     * @param id of this request; answered by {@link ToIngress.Counted}
+     * @param id the request's id; answered by {@link ToIngress.Counted}
      */
     record Count(long id, VolumeId volume) implements ToOwner {
         public static final int TYPE = 0x0406;

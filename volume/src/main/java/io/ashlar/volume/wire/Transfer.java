@@ -7,8 +7,8 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What two owners say to each other about a planned move. Each names the move, by a number of the
- * former owner's process, and the access epoch that it begins from.
+ * The messages between the old and new owner in a planned move. Each carries the old owner's id for
+ * the move, and the access epoch at its start.
  *
  * <pre>
  * former owner                 new owner
@@ -29,9 +29,9 @@ public sealed interface Transfer extends PeerMessage {
 
     /** Why an owner moves a volume. */
     enum Cause {
-        /** Somebody asked for it. */
+        /** An operator or a host requested it. */
         REQUESTED(1),
-        /** Hosts' I/O came by the other node. */
+        /** Most host I/O arrives through the other node. */
         IMPLICIT(2);
 
         private final int code;
@@ -50,7 +50,7 @@ public sealed interface Transfer extends PeerMessage {
         }
     }
 
-    /** Would the receiver take the volume? Nothing has changed so far. */
+    /** Offers the volume to the receiver. Nothing has changed yet. */
     record Offer(VolumeId volume, long accessEpoch, long move) implements Transfer {
         public static final int TYPE = 0x0420;
 
@@ -69,7 +69,7 @@ public sealed interface Transfer extends PeerMessage {
         }
     }
 
-    /** The sender would take the volume. */
+    /** Accepts the offer. */
     record Ready(VolumeId volume, long accessEpoch, long move) implements Transfer {
         public static final int TYPE = 0x0421;
 
@@ -89,12 +89,12 @@ public sealed interface Transfer extends PeerMessage {
     }
 
     /**
-     * The sender has drained and admits nothing before it knows what became of the move.
+     * The sender has drained, and admits nothing until it knows the move's outcome.
      *
-     * @param requestedNanos how long ago the move began, when this is sent
-     * @param heldNanos how long ago the sender began to hold
-     * @param drained parts that were admitted then, and are decided now
-     * @param held parts that wait now
+     * @param requestedNanos how long ago the move started
+     * @param heldNanos how long ago the sender started to hold
+     * @param drained the parts that were in flight then, and have now completed
+     * @param held the parts that are queued now
      */
     record State(
             VolumeId volume,
@@ -136,7 +136,9 @@ public sealed interface Transfer extends PeerMessage {
         }
     }
 
-    /** The sender keeps the {@link State} until it owns the volume, or somebody else does. */
+    /**
+     * Confirms that the sender keeps the {@link State} until it or another node owns the volume.
+     */
     record Taken(VolumeId volume, long accessEpoch, long move) implements Transfer {
         public static final int TYPE = 0x0423;
 

@@ -9,7 +9,7 @@ import io.ashlar.replication.PeerMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.Locale;
 
-/** Decodes this module's messages; the one table of their types. */
+/** Decodes this module's messages. This is the only table of their types. */
 public final class VolumeMessages {
     /** First type of the messages of the data lane. */
     public static final int DATA_FIRST = 0x0400;
@@ -26,7 +26,7 @@ public final class VolumeMessages {
     private VolumeMessages() {}
 
     /**
-     * @throws WireFormatException if the body is not one message of that type, whole
+     * @throws WireFormatException if the body is not exactly one message of that type
      */
     public static PeerMessage decode(int type, ByteBuf body) {
         int version = Wire.readByte(body);

@@ -1,6 +1,6 @@
 /**
  * The messages between ingress and owner, types 0x0400 to 0x04FF, and tickets, types 0x0500 to
- * 0x05FF. Public here means: to this module.
+ * 0x05FF. Public types are internal to this module.
  *
  * <table>
  * <caption>Messages</caption>
