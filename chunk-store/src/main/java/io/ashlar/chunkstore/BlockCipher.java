@@ -11,19 +11,19 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts the blocks of a volume and its clones (ADR 16). What a block becomes depends on the key,
- * on its place in the volume and on its contents, on nothing else: so all replicas hold the same,
- * and whoever reads through layers need not know which one a block is from. Blocks of zeros stay
- * so. Checksums are always those of the data beside them. Safe for use by any thread.
+ * Encrypts the blocks of a volume and its clones (ADR 16). A block's ciphertext depends only on the
+ * key, its offset in the volume and its contents. All replicas therefore store the same bytes, and
+ * a reader need not know which layer a block came from. Zero blocks stay zero. Checksums always
+ * cover the data that they accompany. Thread-safe.
  */
 public final class BlockCipher {
     /** For volumes that are not encrypted. */
     public static final BlockCipher NONE = new BlockCipher(null);
 
-    /** Blocks are numbered through the volume as if each chunk had so many. */
+    /** Blocks are numbered across the volume as if every chunk had this many. */
     private static final long BLOCKS_PER_CHUNK = Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES;
 
-    /** The data unit of digests in marks; no block has this number. */
+    /** The XTS data unit for compare mark digests. No block has this number. */
     private static final long MARKS = -1;
 
     private final @Nullable ThreadLocal<AesXts> aes;
@@ -39,12 +39,12 @@ public final class BlockCipher {
         return new BlockCipher(ThreadLocal.withInitial(() -> new AesXts(key)));
     }
 
-    /** What is stored of new contents. */
+    /** Encrypts blocks for storage. */
     public Blocks seal(BlockRange range, Blocks plain) {
         return aes == null ? plain : convert(aes.get(), true, range, plain);
     }
 
-    /** The contents of what is stored. */
+    /** Decrypts stored blocks. */
     public Blocks open(BlockRange range, Blocks stored) {
         return aes == null ? stored : convert(aes.get(), false, range, stored);
     }
@@ -82,8 +82,8 @@ public final class BlockCipher {
     }
 
     /**
-     * The mark with its digest of contents encrypted, since it is stored, and contents can be
-     * guessed. Those that were equal still are.
+     * Encrypts a mark's content digest, since it is stored and the contents could be guessed from
+     * it. Equal digests stay equal.
      */
     public CompareMark seal(CompareMark mark) {
         if (aes == null) {

@@ -8,16 +8,16 @@ import io.ashlar.common.Sizes;
 import java.util.Arrays;
 
 /**
- * The contents of consecutive blocks with the checksum of each. The checksums travel with the data
- * from where it entered the cluster; nobody recomputes them on the way except to verify.
+ * Consecutive blocks with their checksums. The checksums accompany the data from where it entered
+ * the cluster, and are recomputed only for verification.
  *
  * @param data a multiple of 4096 bytes
- * @param checksums CRC-32C of each block; read only
+ * @param checksums the CRC-32C of each block; must not be modified
  */
 public record Blocks(Payload data, int[] checksums) {
     /**
-     * Stands in the place of the checksum of a block that a layer does not have: what lies below
-     * shows there. Its data is zeros, of which the checksum would be another.
+     * The checksum value that marks a block as absent from a layer, so that older layers are read
+     * instead. Its data is zeros, whose real checksum differs.
      */
     public static final int ABSENT = 0;
 
@@ -29,7 +29,10 @@ public record Blocks(Payload data, int[] checksums) {
                 checksums.length);
     }
 
-    /** Computes the checksums: only where data enters the cluster, or is merged into a block. */
+    /**
+     * Computes the checksums. Only for data that enters the cluster or has been merged into a
+     * block.
+     */
     public static Blocks checksummed(Payload data) {
         Check.argument(
                 data.length() % Sizes.BLOCK_BYTES == 0,
@@ -46,26 +49,26 @@ public record Blocks(Payload data, int[] checksums) {
         return checksums.length;
     }
 
-    /** Some of them, counted from 0. */
+    /** Returns a slice of the blocks. */
     public Blocks part(int first, int count) {
         return new Blocks(
                 data.slice(first * Sizes.BLOCK_BYTES, count * Sizes.BLOCK_BYTES),
                 Arrays.copyOfRange(checksums, first, first + count));
     }
 
-    /** Whether a block, counted from 0, is all zeros. */
+    /** Whether the block at an index is all zeros. */
     public boolean isZero(int block) {
         return checksums[block] == Crc32c.OF_ZERO_BLOCK
                 && data.slice(block * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES).isZero();
     }
 
-    /** Whether the layer that it was read from does not have a block, counted from 0. */
+    /** Whether the block at an index is absent from its layer. */
     public boolean isAbsent(int block) {
         return checksums[block] == ABSENT
                 && data.slice(block * Sizes.BLOCK_BYTES, Sizes.BLOCK_BYTES).isZero();
     }
 
-    /** Whether the layer that it was read from does not have all of the blocks. */
+    /** Whether any block is absent from its layer. */
     public boolean hasAbsent() {
         for (int block = 0; block < count(); block++) {
             if (isAbsent(block)) {
@@ -75,7 +78,7 @@ public record Blocks(Payload data, int[] checksums) {
         return false;
     }
 
-    /** What a reader sees who looks through these blocks at others. */
+    /** Returns these blocks, with the absent ones taken from an older layer. */
     public Blocks over(Blocks below) {
         Check.argument(below.count() == count(), "%s blocks over %s", count(), below.count());
         byte[] seen = data.toByteArray();
@@ -90,7 +93,7 @@ public record Blocks(Payload data, int[] checksums) {
         return new Blocks(Payload.of(seen), seenChecksums);
     }
 
-    /** Blocks of zeros, that hide what lies below. */
+    /** Returns explicit zero blocks, which hide older layers. */
     public static Blocks zeros(int count) {
         int[] checksums = new int[count];
         Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
@@ -107,12 +110,12 @@ public record Blocks(Payload data, int[] checksums) {
     }
 
     /**
-     * The checksum of a block when a part of it is replaced: made of the part's own and not of the
-     * merged copy, so that it does not fit a copy that has gone wrong.
+     * Returns a block's checksum after part of it is replaced. It is derived from the part's own
+     * checksum, not from the merged data, so that corruption during the merge is detected.
      *
-     * @param offset of the part in the data, bytes
-     * @param bytes of the part, which lies in one block
-     * @param checksum of what takes its place
+     * @param offset the part's byte offset in the data
+     * @param bytes the part's length, within one block
+     * @param checksum the checksum of the replacement
      */
     public int checksumWith(int offset, int bytes, int checksum) {
         int block = offset / Sizes.BLOCK_BYTES;
@@ -122,8 +125,8 @@ public record Blocks(Payload data, int[] checksums) {
     }
 
     /**
-     * The same, once its data was compared with its checksums: that is not done again on its way
-     * through this process.
+     * Marks the data as verified against its checksums, so that this process does not verify it
+     * again.
      */
     public Blocks compared() {
         PieceSums known = new PieceSums(data.offset(), data.length(), 0, checksums);
@@ -131,8 +134,8 @@ public record Blocks(Payload data, int[] checksums) {
     }
 
     /**
-     * Number of the first block whose data does not match its checksum, or -1. What was compared
-     * when it came to this process ({@link #compared}) counts as it was then.
+     * Returns the index of the first block that does not match its checksum, or -1. Data that is
+     * marked by {@link #compared} is not verified again.
      */
     public int firstMismatch() {
         for (int i = 0; i < checksums.length; i++) {

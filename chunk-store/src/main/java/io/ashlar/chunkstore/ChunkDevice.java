@@ -15,59 +15,58 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One device as the placement groups use it: asynchronous, with writes that arrive together sharing
- * a batch and an fsync. Safe for use by any thread; callbacks run on the executor that came with
- * the call. Batches of one placement group are applied and completed in the order of their
- * submission, and a read submitted after a batch was completed sees it.
+ * A device as the placement groups use it. It is asynchronous, and concurrent writes share a commit
+ * and an fsync. Thread-safe; callbacks run on the executor passed with the call. A placement
+ * group's batches are applied and completed in submission order, and a read submitted after a batch
+ * has completed sees it.
  */
 public interface ChunkDevice extends AutoCloseable {
     DeviceId id();
 
-    /** The placement groups that the device holds anything of. Blocking; for the start. */
+    /** Returns the placement groups that have anything on the device. Blocking; for startup. */
     Set<PgId> groups();
 
     /**
-     * Log and state of a group, empty ones if there is nothing. Blocking; for the start, and after
-     * an entry was refused.
+     * Loads a group's log and state, which are empty for an unknown group. Blocking; for startup,
+     * and after a rejected entry.
      */
     GroupContents load(PgId pg);
 
     /**
-     * Applies all ops or none, then calls {@code done} once they are on stable storage. All ops are
-     * of one placement group. Once an entry of its log was refused for want of space, later ones
-     * are, too, until the group is loaded again or dropped: the log has no gap.
+     * Applies the ops atomically, and calls {@code done} once they are durable. All ops must belong
+     * to one placement group. After a log entry is rejected for lack of space, later ones are too
+     * until the group is reloaded or dropped, so that the log has no gap.
      */
     void write(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done);
 
     /**
-     * Likewise, but calls {@code done} as soon as the end of this process cannot undo it. A power
-     * cut can, until a later {@link #write}, of whatever group, is done: it undoes the newest
-     * first, and leaves no gap.
+     * Like {@link #write}, but calls {@code done} once the batch survives a process crash. A power
+     * loss can undo it until a later {@link #write} of any group completes; batches are then lost
+     * newest first, without gaps.
      */
     void writeCached(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done);
 
-    /** The queue of what is read. */
+    /** Returns the read queue's statistics. */
     default QueueActivity reads() {
         return QueueActivity.NONE;
     }
 
-    /** The queue of what is written. */
+    /** Returns the write queue's statistics. */
     default QueueActivity writes() {
         return QueueActivity.NONE;
     }
 
     /**
-     * Reads what one layer has of some blocks, as it is at some instant between this call and the
-     * callback; all blocks at the same instant.
+     * Atomically reads a range from one layer, at some instant between this call and the callback.
      */
     void read(PgId pg, BlockRange range, Executor executor, Consumer<ReadResult> done);
 
     /**
-     * Reads what frozen layers show: of each block the newest contents, zeros where none of them
-     * has it. The layers may lose blocks meanwhile that newer ones of them have, and no others.
+     * Reads through frozen layers: each block from the newest layer that has it, or zeros.
+     * Meanwhile, the layers may lose only blocks that a newer one of them has.
      *
      * @param layers newest first
-     * @param range the blocks; the layer that it names does not matter
+     * @param range the blocks; its layer is ignored
      */
     void readLayers(
             PgId pg,
@@ -77,16 +76,16 @@ public interface ChunkDevice extends AutoCloseable {
             Consumer<ReadResult> done);
 
     /**
-     * Tells which layers of a volume have which blocks of a chunk. The callback never comes if the
-     * device failed or is closed.
+     * Lists which blocks of a chunk each of a volume's layers contains. The callback never runs if
+     * the device has failed or is closed.
      */
     void layers(
             PgId pg, VolumeId volume, long index, Executor executor, Consumer<ChunkLayers> done);
 
     /**
-     * Names the group's chunks after {@code after} (or from the first), in order, at most {@code
-     * max}: for copies and scrub. The callback never comes if the device failed or is closed: an
-     * empty list would say that there are no more chunks.
+     * Lists at most {@code max} of the group's chunks in order, after {@code after} or from the
+     * start, for catch-up and scrub. The callback never runs if the device has failed or is closed,
+     * since an empty list would mean that there are no more chunks.
      */
     void chunks(
             PgId pg,
@@ -96,44 +95,41 @@ public interface ChunkDevice extends AutoCloseable {
             Consumer<List<ChunkId>> done);
 
     /**
-     * A digest of a chunk's contents: equal for equal contents on every device, with unwritten,
-     * trimmed and zero blocks alike ({@link ChunkDigest}). Zero for a chunk that reads as zeros;
-     * other than any good copy's if a block is damaged. The callback never comes if the device
+     * Computes a chunk's {@link ChunkDigest}. It is equal for equal contents on every device, and
+     * treats unwritten, trimmed and zero blocks alike. It is zero for a chunk of zeros, and differs
+     * from any intact replica's if a block is corrupt. The callback never runs if the device has
      * failed or is closed.
      */
     void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done);
 
     /**
-     * Reads and verifies blocks, all at the same instant, and tells their checksums and which are
-     * damaged: for scrub. At most as many blocks as one read may have. The callback never comes if
-     * the device failed or is closed.
+     * Atomically reads and verifies a range for scrub, and reports its checksums and corrupt
+     * blocks. The size limit is that of a read. The callback never runs if the device has failed or
+     * is closed.
      */
     void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done);
 
     /**
-     * Tells about how many blocks of each pool it holds, by the pool's id. Cheap, and an estimate:
-     * for people who ask what fills their disks. The callback never comes if the device failed or
-     * is closed.
+     * Cheaply estimates the number of blocks stored for each pool, by pool id, for usage reports.
+     * The callback never runs if the device has failed or is closed.
      */
     void blocksOfPools(
             Collection<Integer> pools, Executor executor, Consumer<SortedMap<Integer, Long>> done);
 
     Space space();
 
-    /** Bytes of writes that wait for its disk. Any thread; asked often. */
+    /** Returns the bytes of queued writes. Called frequently, from any thread. */
     long pendingBytes();
 
-    /**
-     * About how many bytes lie as former versions stored them. They are moved in the background.
-     */
+    /** Estimates the bytes still stored in an older format. They are migrated in the background. */
     default long formerBytes() {
         return 0;
     }
 
-    /** Why the device is closed for good, if it is. */
+    /** Returns why the device has failed permanently, if it has. */
     Optional<String> failure();
 
-    /** Completes what was submitted, then closes. */
+    /** Completes the submitted requests, then closes. */
     @Override
     void close();
 }

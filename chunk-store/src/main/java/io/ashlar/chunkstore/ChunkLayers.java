@@ -11,13 +11,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which layers of a volume have which blocks of one chunk.
+ * The blocks of one chunk that each of a volume's layers contains.
  *
- * @param hasFirst whether the first layer has any; of which ones, only reading them tells
- * @param above the blocks of every later layer that has any, by layer. Read only
+ * @param hasFirst whether the first layer contains any; finding out which requires reading them
+ * @param above the blocks of each later, non-empty layer; must not be modified
  */
 public record ChunkLayers(boolean hasFirst, NavigableMap<Long, BitSet> above) {
-    /** Whether any of these layers may have any of the blocks. */
+    /** Whether any of these layers may contain any of the blocks. */
     public boolean mayHave(LayerSpan layers, BlockRange range) {
         int end = Math.min(range.end(), layers.seenOf(range.chunk().index()));
         if (hasFirst && layers.isWhole()) {
@@ -33,12 +33,12 @@ public record ChunkLayers(boolean hasFirst, NavigableMap<Long, BitSet> above) {
     }
 
     /**
-     * Finds where to read what some layers show.
+     * Resolves a range to the layers that must be read.
      *
      * @param layers newest first
-     * @param range the blocks; the layer that it names does not matter
-     * @param above the blocks of all layers after the first of such a span, by layer
-     * @return ranges in the newest layers that have them, in order; what is in none reads as zeros
+     * @param range the blocks; its layer is ignored
+     * @param above returns the blocks of a span's layers, other than a first layer
+     * @return ranges in the newest layers that contain them, in order; omitted blocks read as zeros
      */
     public static List<BlockRange> find(
             List<LayerSpan> layers,

@@ -7,31 +7,28 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Where a device lies and what it may take. Make one with {@link #of} and change what matters.
+ * A device's location and resource limits. Create one with {@link #of}.
  *
- * @param directory a directory or mount point of its own
+ * @param directory a dedicated directory or mount point
  * @param cluster the cluster that the device belongs to
  * @param node the node that the device belongs to
- * @param nativeDirectory where RocksDB's native library is unpacked, once for all starts; not used
- *     if {@code java.library.path} has it. One for all devices of a process: the first one counts
- * @param capacityBytes most bytes that the device may take; {@link #WHOLE_FILE_SYSTEM} for no limit
- *     but the file system's
- * @param reserveBytes space that stays free for the index and for deletions; writes are refused
- *     below it. At least {@link #RESERVE_BYTES_MIN}
- * @param journalBytes what the journal takes on the disk; a power cut has half of it replayed, and
- *     a state record takes a quarter at most. At least {@link #JOURNAL_BYTES_MIN}
- * @param memtableBytes so much of the index is in memory and not in files, and once more while it
- *     is written there
- * @param blockCacheBytes limit of the cache of index, filter and key blocks; the data itself is
- *     cached by the operating system
- * @param openFilesMax most files that RocksDB keeps open
- * @param readerThreads threads that read, so many reads wait on the disk at a time
- * @param pendingMax most batches, and most reads, that wait. Callers admit I/O by credits whose sum
- *     must stay below it: one more is a broken invariant, not something to wait for or to drop
- * @param pendingBytesMax as {@code pendingMax}, in bytes of payload
- * @param queue in which order requests go to the disk
+ * @param nativeDirectory where RocksDB's native library is unpacked and kept, unless {@code
+ *     java.library.path} has it. The process's first device determines it
+ * @param capacityBytes the most space that the device may use, or {@link #WHOLE_FILE_SYSTEM}
+ * @param reserveBytes space kept free for the index and for deletions; writes are rejected below
+ *     it. At least {@link #RESERVE_BYTES_MIN}
+ * @param journalBytes the journal's size. Up to half is replayed after a power loss, and a state
+ *     record may use a quarter. At least {@link #JOURNAL_BYTES_MIN}
+ * @param memtableBytes the size of the index memtable; twice this is used during a flush
+ * @param blockCacheBytes the size of RocksDB's block cache. Payloads are cached by the page cache
+ * @param openFilesMax the most files that RocksDB keeps open
+ * @param readerThreads the number of reader threads
+ * @param pendingMax the most queued batches, and the most queued reads. Callers admit I/O by
+ *     credits that sum to less, so exceeding it is an invariant violation
+ * @param pendingBytesMax like {@code pendingMax}, in payload bytes
+ * @param queue the I/O scheduling policy
  * @param tickNanos how often free space is measured and reclaimed in the background
- * @param clock for how old the known free space is, and how long requests wait
+ * @param clock for the age of the free space measurement, and for queue times
  */
 public record DeviceConfig(
         Path directory,
@@ -79,7 +76,10 @@ public record DeviceConfig(
         Check.argument(tickNanos > 0, "tick of %s ns", tickNanos);
     }
 
-    /** What suits a server: 2 GiB reserve, journal, memtables and cache of 64 MiB, 4 readers. */
+    /**
+     * Returns the server defaults: a 2 GiB reserve, 64 MiB each for journal, memtable and cache,
+     * and 4 readers.
+     */
     public static DeviceConfig of(Path directory, UUID cluster, NodeId node, Clock clock) {
         return new DeviceConfig(
                 directory,
@@ -178,7 +178,7 @@ public record DeviceConfig(
                 clock);
     }
 
-    /** Both limits of what RocksDB holds in memory. */
+    /** Sets RocksDB's memory limits. */
     public DeviceConfig withMemory(long memtableBytes, long blockCacheBytes) {
         return copy(
                 nativeDirectory,

@@ -3,8 +3,8 @@ package io.ashlar.chunkstore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device that cannot be formatted, opened or read at the start. The message is for an operator:
- * it names the directory, what is wrong, and what to do. Nothing was damaged by trying.
+ * A device cannot be formatted, opened or read at startup. The message, for an operator, names the
+ * directory, the problem and the remedy. The attempt has damaged nothing.
  */
 public final class DeviceException extends RuntimeException {
     private final boolean isDeviceBroken;
@@ -22,14 +22,14 @@ public final class DeviceException extends RuntimeException {
         this.isDeviceBroken = isDeviceBroken;
     }
 
-    /** One of which the disk, or what lies on it, is the cause, and not how it was set up. */
+    /** Creates an exception caused by the disk or its contents, not by the configuration. */
     public static DeviceException broken(String message, @Nullable Throwable cause) {
         return new DeviceException(message, cause, true);
     }
 
     /**
-     * Whether the device is damaged or its disk does not work: others of the node can go on without
-     * it, and nothing but another disk, or a new format, will help.
+     * Whether the device is corrupt or its disk has failed. The node can continue without it, and
+     * it must be replaced or reformatted.
      */
     public boolean isDeviceBroken() {
         return isDeviceBroken;

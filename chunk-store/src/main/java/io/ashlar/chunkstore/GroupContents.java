@@ -4,10 +4,10 @@ import io.ashlar.common.Payload;
 import java.util.List;
 
 /**
- * What a device holds of a placement group besides its chunks.
+ * A placement group's metadata on a device.
  *
- * @param log in order
- * @param committed highest sequence noted as committed, 0 if none
- * @param state what {@link StoreOp.PutState} stored last, empty if nothing
+ * @param log the entries, in order
+ * @param committed the stored commit point, or 0
+ * @param state the last {@link StoreOp.PutState} value, or empty
  */
 public record GroupContents(List<LogEntry> log, long committed, Payload state) {}

@@ -4,14 +4,13 @@ import io.ashlar.common.Check;
 import java.util.BitSet;
 
 /**
- * What a device holds of consecutive blocks, without their data: for scrub, which compares it
- * between replicas.
+ * The checksums of consecutive blocks on a device, which scrub compares between replicas.
  *
- * @param checksums CRC-32C of each block's contents, {@link io.ashlar.common.Crc32c#OF_ZERO_BLOCK}
- *     for one that reads as zeros, {@link Blocks#ABSENT} for one that the layer does not have;
- *     without meaning where the block is damaged. Read only
- * @param damaged the blocks, counted from the first of the range, that cannot be read or do not
- *     match their checksum. Read only
+ * @param checksums each block's CRC-32C: {@link io.ashlar.common.Crc32c#OF_ZERO_BLOCK} if it reads
+ *     as zeros, {@link Blocks#ABSENT} if the layer lacks it, and undefined if it is corrupt. Must
+ *     not be modified
+ * @param damaged the indexes of the blocks that are unreadable or do not match their checksum. Must
+ *     not be modified
  */
 public record Inspection(int[] checksums, BitSet damaged) {
     public Inspection {

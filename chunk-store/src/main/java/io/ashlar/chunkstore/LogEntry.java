@@ -5,43 +5,39 @@ import io.ashlar.common.CompareMark;
 import java.util.List;
 
 /**
- * One entry of a placement group's log. It names what was changed; the data itself lies in the
- * chunks. Ordered by epoch, then sequence; sequences go on rising across epochs.
+ * An entry of a placement group's log. It identifies the changed range; the data is in the chunks.
+ * Entries are ordered by epoch, then sequence number, which keeps increasing across epochs.
  *
- * @param epoch the configuration's epoch under which the primary numbered it
+ * @param epoch the configuration epoch in which the primary numbered it
  * @param sequence the group's sequence number, from 1
- * @param kind what it does
+ * @param kind the operation
  * @param range the blocks that it changes
- * @param marks every mark that holds for these blocks from here on; at most {@link #MARKS_MAX}
+ * @param marks all compare marks that are valid for these blocks after it; at most {@link
+ *     #MARKS_MAX}
  */
 public record LogEntry(
         long epoch, long sequence, Kind kind, BlockRange range, List<CompareMark> marks) {
-    /** Most marks of one entry; the count is one byte on disk and on the wire. */
+    /** Maximum marks per entry. The count is one byte on disk and on the wire. */
     public static final int MARKS_MAX = 255;
 
     public LogEntry {
         marks = List.copyOf(marks);
     }
 
-    /** An entry after which no mark holds for its blocks. */
+    /** Creates an entry without compare marks. */
     public LogEntry(long epoch, long sequence, Kind kind, BlockRange range) {
         this(epoch, sequence, kind, range, List.of());
     }
 
-    /** What an entry does to its blocks. The codes are on disk and on the wire. */
+    /** An entry's operation. The codes are stored on disk and sent on the wire. */
     public enum Kind {
         /** New contents. */
         WRITE(1),
-        /**
-         * The layer does not have the blocks any more: what lies below shows, or else zeros. They
-         * take no space.
-         */
+        /** Deallocates the blocks from the layer, which exposes older layers or zeros. */
         TRIM(2),
-        /**
-         * The blocks read as zeros from here on, whatever lies below; they take next to no space.
-         */
+        /** Makes the blocks read as zeros regardless of older layers, using almost no space. */
         HIDE(3),
-        /** Nothing; but it is on stable storage when it is confirmed, and with it all before it. */
+        /** A no-op that is fsynced, which makes all earlier entries durable too. */
         FORCE(4);
 
         private final int code;
@@ -54,7 +50,7 @@ public record LogEntry(
             return code;
         }
 
-        /** Whether contents come with it. */
+        /** Whether the entry carries data. */
         public boolean hasBlocks() {
             return this == WRITE;
         }
@@ -69,7 +65,7 @@ public record LogEntry(
         }
     }
 
-    /** Whether this is the very same entry as the other, by (epoch, sequence). */
+    /** Whether both have the same epoch and sequence number. */
     public boolean isSameAs(LogEntry other) {
         return epoch == other.epoch && sequence == other.sequence;
     }

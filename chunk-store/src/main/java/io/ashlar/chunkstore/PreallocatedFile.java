@@ -10,9 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A file without contents that holds disk space, so that other programs cannot take it before its
- * owner needs it. It holds none on a file system that cannot preallocate. One thread changes it;
- * any may ask for its size.
+ * An empty file that reserves disk space, so that other programs cannot use it before its owner
+ * needs it. It reserves nothing on a file system without preallocation. One thread modifies it; any
+ * thread may read its size.
  */
 public final class PreallocatedFile {
     private final Path path;
@@ -28,7 +28,7 @@ public final class PreallocatedFile {
         return bytes;
     }
 
-    /** Grows to the size if it is smaller, or as far as there is space. */
+    /** Grows the file to this size, if there is space. */
     public void growTo(long size) throws IOException {
         long pages = (size - bytes) / PageFile.PAGE_BYTES;
         if (pages <= 0) {
@@ -44,7 +44,7 @@ public final class PreallocatedFile {
         }
     }
 
-    /** Gives the file system what lies beyond the size; false if that is nothing. */
+    /** Shrinks the file to this size. Returns false if no space was released. */
     public boolean shrinkTo(long size) throws IOException {
         if (size >= bytes) {
             return false;

@@ -1,18 +1,18 @@
 package io.ashlar.chunkstore;
 
 /**
- * What has gone through one of a device's queues since it was opened. What arrives while the disk
- * is at work waits, and goes to it together.
+ * The statistics of one of a device's queues since it was opened. Requests that arrive while the
+ * disk is busy are queued and submitted together.
  *
- * @param waiting requests that wait now
- * @param requests those that waited, for however short a time, and went to the disk
- * @param submissions in which they went there
- * @param waitNanos how long they waited, all together
+ * @param waiting the current queue length
+ * @param requests the requests submitted to the disk
+ * @param submissions the batches in which they were submitted
+ * @param waitNanos their total queue time
  */
 public record QueueActivity(int waiting, long requests, long submissions, long waitNanos) {
     public static final QueueActivity NONE = new QueueActivity(0, 0, 0, 0);
 
-    /** Requests that went to the disk with another one. */
+    /** Returns the number of requests that were merged with another. */
     public long merges() {
         return requests - submissions;
     }

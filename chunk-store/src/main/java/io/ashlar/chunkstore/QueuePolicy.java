@@ -3,16 +3,16 @@ package io.ashlar.chunkstore;
 import java.util.Locale;
 import java.util.Optional;
 
-/** In which order a device's requests go to its disk. */
+/** A device's I/O scheduling policy. */
 public enum QueuePolicy {
-    /** {@link #DEADLINE} for a disk that turns, {@link #NONE} for others. */
+    /** {@link #DEADLINE} for an HDD, otherwise {@link #NONE}. */
     AUTO,
-    /** As they come. */
+    /** First in, first out. */
     NONE,
     /** Reads before writes, each with a deadline. */
     DEADLINE;
 
-    /** By its name in lower case. */
+    /** Looks up a policy by its lowercase name. */
     public static Optional<QueuePolicy> named(String name) {
         for (QueuePolicy policy : values()) {
             if (policy.toString().equals(name)) {

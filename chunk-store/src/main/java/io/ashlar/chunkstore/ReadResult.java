@@ -2,19 +2,19 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.common.ChunkId;
 
-/** What a read of blocks gave. */
+/** The result of a read. */
 public sealed interface ReadResult {
     /**
-     * The contents, verified against their checksums. Blocks never written, or trimmed, are zeros,
-     * or {@link Blocks#ABSENT} where one layer above the first was asked.
+     * The contents, verified against their checksums. Unwritten and trimmed blocks are zeros, or
+     * {@link Blocks#ABSENT} when reading a single layer above the first.
      */
     record Ok(Blocks blocks) implements ReadResult {}
 
     /**
-     * The device holds something else than was written.
+     * The stored data is corrupt.
      *
-     * @param chunk the chunk, in the layer that holds the block
-     * @param block number of the first bad block in the chunk
+     * @param chunk the chunk, in the layer that contains the block
+     * @param block the number of the first corrupt block in the chunk
      */
     record Corrupt(ChunkId chunk, int block, String reason) implements ReadResult {}
 

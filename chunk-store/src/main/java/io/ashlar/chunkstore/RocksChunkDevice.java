@@ -15,44 +15,42 @@ import java.util.function.IntPredicate;
  * opened at each start:
  *
  * <pre>
- * DIRECTORY/ashlar-device   whose it is, written last when it is formatted; and what it may hold
+ * DIRECTORY/ashlar-device   identity and format version, written last by format
  * DIRECTORY/db/             RocksDB
  * DIRECTORY/blocks          payloads, and a journal
- * DIRECTORY/pages           which parts of that are taken, since the last clean end
+ * DIRECTORY/pages           the page map: which pages of that are allocated
  * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
  * DIRECTORY/reserve         preallocated space, released when the file system is full
  * DIRECTORY/control-state/  the node's backups of the control state
  * DIRECTORY/native/         RocksDB's native library, unless configured otherwise
  * </pre>
  *
- * <p>An open device has one thread that writes, with one fsync for all batches that arrive
- * together, and a few that read. Callbacks must not close the device when they run on these threads
+ * <p>An open device has one write thread, which commits concurrent batches with one fsync, and
+ * several reader threads. Callbacks must not close the device when they run on these threads
  * (executor {@code Runnable::run}).
  */
 public final class RocksChunkDevice {
-    /** The node's own; it is set aside with the device. */
+    /** Used by the node, and set aside together with the device. */
     public static final String BACKUP_DIRECTORY = DeviceDirectory.BACKUPS;
 
     private RocksChunkDevice() {}
 
     /**
-     * Makes an empty or missing directory a device of the cluster and the node. Blocking.
+     * Formats an empty or missing directory as a device of this cluster and node. Blocking.
      *
-     * @throws DeviceException if the directory holds anything, or cannot be written; nothing in it
-     *     was changed then
+     * @throws DeviceException if the directory is not empty or not writable; it is then unchanged
      */
     public static DeviceId format(DeviceConfig config, RandomSource random) {
         return DeviceDirectory.format(config, random);
     }
 
     /**
-     * Opens a formatted directory. Blocking, and long after a crash: the log is replayed.
+     * Opens a formatted directory. Blocking, and slow after a crash, since the journal is replayed.
      *
-     * @param compressedPools tells by a pool's id whether blocks that are written now are to be
-     *     compressed (ADR 0021); asked for each write, by a thread of the device. What is there is
-     *     read whatever it says
-     * @throws DeviceException if there is no device of this cluster and node in it, it is in use,
-     *     damaged, not writable or of an unknown version; nothing in it was changed then
+     * @param compressedPools whether new writes to the pool with a given id are compressed (ADR
+     *     21); called for each write, on a device thread. Stored blocks are readable either way
+     * @throws DeviceException if the directory has no device of this cluster and node, or it is in
+     *     use, corrupt, not writable or of an unknown version; it is then unchanged
      */
     public static ChunkDevice open(DeviceConfig config, IntPredicate compressedPools) {
         return RocksDevice.open(config, compressedPools);
@@ -68,11 +66,11 @@ public final class RocksChunkDevice {
     }
 
     /**
-     * Moves what a device's directory holds to {@code DIRECTORY/aside-DEVICE}, so that it can be
-     * formatted anew. The device must not be open. Blocking.
+     * Moves a device directory's contents to {@code DIRECTORY/aside-DEVICE}, so that it can be
+     * reformatted. The device must not be open. Blocking.
      *
-     * @return where it is now; empty if the directory was empty
-     * @throws DeviceException if it cannot be moved
+     * @return the new location, or empty if the directory was empty
+     * @throws DeviceException if the move fails
      */
     public static Optional<Path> setAside(Path directory, DeviceId device) {
         return DeviceDirectory.setAside(directory, device);

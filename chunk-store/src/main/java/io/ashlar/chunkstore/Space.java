@@ -1,18 +1,19 @@
 package io.ashlar.chunkstore;
 
 /**
- * Room on a device, in bytes.
+ * A device's space, in bytes.
  *
- * @param sizeBytes of the file system, or the limit that the configuration sets: the same whatever
- *     else is on the disk
- * @param capacityBytes what of that the device has or could still get; less where others take room,
- *     or where the file system keeps some for the system
- * @param usedBytes what the device has taken, empty parts of its files left out
- * @param reservedBytes of the capacity, what hosts cannot write to
- * @param writable whether new writes should be sent; false somewhat before the device refuses them,
- *     so that those on their way are still taken, and long before it could fail for lack of space.
- *     It tells of room alone: hosts are told of a full disk by another status than of a broken one
- * @param fileSystem the whole file system that the device lies on, whatever else is on it
+ * @param sizeBytes the size of the file system, or the configured limit; independent of other users
+ *     of the disk
+ * @param capacityBytes the part that the device uses or could still get, excluding other users and
+ *     the file system's reserved blocks
+ * @param usedBytes the device's usage, excluding free parts of its files
+ * @param reservedBytes the part of the capacity that hosts cannot write to
+ * @param writable whether new writes should be sent. It turns false shortly before the device
+ *     rejects writes, so that those in flight still succeed, and long before it could fail for lack
+ *     of space. It reflects only space, since hosts get different statuses for a full and a failed
+ *     disk
+ * @param fileSystem the usage of the whole file system
  */
 public record Space(
         long sizeBytes,
@@ -22,20 +23,19 @@ public record Space(
         boolean writable,
         FileSystem fileSystem) {
     /**
-     * A file system, in bytes.
+     * A file system's usage, in bytes.
      *
-     * @param usedBytes by anybody
-     * @param freeBytes that this process could take; less than the rest where some is kept for the
-     *     system
+     * @param usedBytes by all users
+     * @param freeBytes available to this process, excluding reserved blocks
      */
     public record FileSystem(long usedBytes, long freeBytes) {}
 
-    /** About how much more hosts can write. */
+    /** Estimates how much more hosts can write. */
     public long availableBytes() {
         return writable ? Math.max(0, capacityBytes - usedBytes - reservedBytes) : 0;
     }
 
-    /** What is left for the device, in percent of its size. */
+    /** Returns the device's free space, in percent of its size. */
     public double freePercent() {
         return 100.0 * (capacityBytes - usedBytes) / Math.max(1, sizeBytes);
     }

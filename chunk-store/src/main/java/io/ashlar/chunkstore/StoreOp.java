@@ -5,36 +5,36 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import java.util.List;
 
-/** One change of a store. A list of them is applied as a whole or not at all. */
+/** One change to a store. A list of them is applied atomically. */
 public sealed interface StoreOp {
     PgId pg();
 
     /**
      * Appends an entry to the group's log and applies it to the chunks.
      *
-     * @param blocks the new contents, as many blocks as the entry's range, some of them perhaps
-     *     {@link Blocks#ABSENT}; without blocks for a TRIM or a HIDE
+     * @param blocks the new contents of the entry's range, possibly including {@link Blocks#ABSENT}
+     *     blocks; empty for a TRIM or HIDE
      */
     record Append(PgId pg, LogEntry entry, Blocks blocks) implements StoreOp {}
 
     /**
-     * Sets contents outside the log, for a learner. In a volume's first layer blocks of zeros are
-     * stored as trimmed ones.
+     * Writes blocks without a log entry, for a learner. In a volume's first layer, zero blocks are
+     * stored as trimmed.
      */
     record Copy(PgId pg, BlockRange range, Blocks blocks) implements StoreOp {}
 
     /**
-     * Marks blocks as lost, for a learner: no member has them intact, so nobody may serve anything
-     * for them. They read as corrupt until they are written or trimmed.
+     * Marks blocks as lost, for a learner, because no member has them intact. They read as corrupt
+     * until they are written or trimmed.
      */
     record Lose(PgId pg, BlockRange range) implements StoreOp {}
 
-    /** Notes that everything up to and including the sequence is committed. */
+    /** Stores the commit point. */
     record Committed(PgId pg, long sequence) implements StoreOp {}
 
     /**
-     * Replaces the log's entries below a sequence; contents stay as they are. What was appended
-     * from there on is in the log if, and only if, it was taken.
+     * Replaces the log entries below a sequence number, without changing any data. Later entries
+     * are in the log if and only if their appends were accepted.
      */
     record ReplaceLog(PgId pg, List<LogEntry> entries, long below) implements StoreOp {
         /** Replaces the whole log. */
@@ -43,15 +43,12 @@ public sealed interface StoreOp {
         }
     }
 
-    /** Forgets log entries up to and including the sequence. */
+    /** Truncates the log up to and including a sequence number. */
     record TrimLog(PgId pg, long throughSequence) implements StoreOp {}
 
-    /**
-     * Stores what the placement group wants to find again after a restart; opaque here. At most 16
-     * MiB.
-     */
+    /** Stores the placement group's opaque persistent state, of at most 16 MiB. */
     record PutState(PgId pg, Payload state) implements StoreOp {}
 
-    /** Removes everything of the group: chunks, log, state. It comes alone in its batch. */
+    /** Deletes the group's chunks, log and state. Must be alone in its batch. */
     record DropGroup(PgId pg) implements StoreOp {}
 }

@@ -1,18 +1,16 @@
 package io.ashlar.chunkstore;
 
-/** What became of a batch. */
+/** The result of a batch. */
 public sealed interface WriteResult {
-    /** It is on stable storage, whole; or cached, if that was asked for. */
+    /** The whole batch is durable, or cached if that was requested. */
     record Durable() implements WriteResult {}
 
-    /**
-     * Refused before anything was written: the device is short of space. The device stays usable.
-     */
+    /** Rejected for lack of space, before anything was written. The device stays usable. */
     record OutOfSpace() implements WriteResult {}
 
     /**
-     * The device failed, and whether the batch is there is unknown. The device is closed for good:
-     * an fsync that failed is never retried.
+     * The device failed, and the batch may or may not be stored. The failure is permanent, since a
+     * failed fsync is never retried.
      */
     record Failed(String reason) implements WriteResult {}
 

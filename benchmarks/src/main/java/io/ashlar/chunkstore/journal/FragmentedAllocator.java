@@ -32,7 +32,7 @@ public final class FragmentedAllocator {
         }
     }
 
-    /** Allocates the pages for so many bytes. */
+    /** Allocates the pages for this many bytes. */
     public void allocate(long bytes) throws IOException {
         for (long page = 0; page < bytes / PageFile.PAGE_BYTES; page++) {
             free.take();

@@ -17,9 +17,10 @@ import org.jspecify.annotations.NullMarked;
 import org.rocksdb.RocksDBException;
 
 /**
- * Makes a large device for benchmarks without writing its data: a real index over a sparse payload
- * file. Consecutive blocks lie in distant pages, which is the worst case for index, allocator and
- * page map. It is in the chunk store's package because it writes the index's internal format.
+ * Creates a large device for benchmarks without writing its data: a real index over a sparse
+ * payload file. Consecutive blocks are in distant pages, which is the worst case for index,
+ * allocator and page map. It is in the chunk store's package because it writes the index's internal
+ * format.
  */
 @NullMarked
 public final class SyntheticDevice {
@@ -35,7 +36,7 @@ public final class SyntheticDevice {
     private final long firstPage;
     private final long pages;
 
-    /** Has no divisor in common with {@link #pages}, so that no page is used twice. */
+    /** Coprime to {@link #pages}, so that no page is used twice. */
     private final long stride;
 
     private long position;
@@ -52,7 +53,7 @@ public final class SyntheticDevice {
     }
 
     /**
-     * Formats a device whose groups hold so many bytes together, in a file that is 90 % full. It
+     * Formats a device whose groups hold this many bytes in total, in a file that is 90 % full. It
      * has no page map yet, and its blocks read as corrupt.
      *
      * @return the size of its index in bytes

@@ -10,13 +10,12 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pages in a file, through the system's cache: what was read or written lately is read from memory,
- * and there is no other cache of data to be sized. Only what is written in large pieces goes to the
- * disk at once: to find memory for it and to copy it there takes more time than all else, and it
- * would push out what is read again. Safe for use by any thread.
+ * A page file that uses the page cache, so there is no separate data cache to size. Large writes
+ * use direct I/O: allocating and copying to cache pages would dominate their cost, and would evict
+ * data that is read again. Thread-safe.
  */
 public final class DiskFile implements PageFile {
-    /** From so many bytes on, pieces pass the cache by. */
+    /** Writes of at least this size bypass the page cache. */
     private static final int DIRECT_BYTES_MIN = 64 * 1024;
 
     private final Path path;
@@ -24,7 +23,7 @@ public final class DiskFile implements PageFile {
     private final FileSpace room;
     private @Nullable ReadDescriptors readDescriptors;
 
-    /** Passes the cache by; null where the file system cannot do that. */
+    /** The O_DIRECT channel, or null if the file system does not support it. */
     private volatile @Nullable FileChannel direct;
 
     private DiskFile(Path path, StandardOpenOption... options) throws IOException {
@@ -39,7 +38,7 @@ public final class DiskFile implements PageFile {
         }
     }
 
-    /** Makes a file that is not there yet. */
+    /** Creates a new file. */
     public static DiskFile create(Path path) throws IOException {
         return new DiskFile(
                 path,
@@ -48,7 +47,7 @@ public final class DiskFile implements PageFile {
                 StandardOpenOption.WRITE);
     }
 
-    /** Opens a file that may be there already. */
+    /** Opens a file, creating it if necessary. */
     public static DiskFile openOrCreate(Path path) throws IOException {
         return new DiskFile(
                 path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -63,7 +62,7 @@ public final class DiskFile implements PageFile {
             return null;
         }
         try {
-            // Java has it, and would rather not see it named in sources.
+            // By reflection, since referencing this JDK-specific class causes a compiler warning.
             Object option =
                     Class.forName("com.sun.nio.file.ExtendedOpenOption")
                             .getField("DIRECT")
@@ -89,7 +88,10 @@ public final class DiskFile implements PageFile {
         }
     }
 
-    /** Writes as much as the disk takes in whole pages; the rest goes through the cache. */
+    /**
+     * Writes as many whole pages as possible with direct I/O. The caller writes the rest through
+     * the page cache.
+     */
     private int writeDirect(FileChannel passing, long at, ByteBuffer data) throws IOException {
         int begun = data.position();
         try {
@@ -100,7 +102,7 @@ public final class DiskFile implements PageFile {
             if (!String.valueOf(e.getMessage()).contains("Invalid argument")) {
                 throw e;
             }
-            direct = null; // its sectors are larger than pages
+            direct = null; // the disk's sectors are larger than a page
             passing.close();
         }
         return data.position() - begun;
@@ -127,16 +129,16 @@ public final class DiskFile implements PageFile {
     }
 
     /**
-     * Reads a page from the disk, and not from memory; false where that cannot be done.
+     * Reads a page with direct I/O. Returns false if that is not supported.
      *
-     * @param into begins at a multiple of a page
+     * @param into page-aligned
      */
     public boolean readFromDisk(long page, ByteBuffer into) throws IOException {
         try (FileChannel passing = openDirect(path, StandardOpenOption.READ)) {
             return passing != null && passing.read(into, page * PAGE_BYTES) > 0;
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains("Invalid argument")) {
-                return false; // its sectors are larger than pages
+                return false; // the disk's sectors are larger than a page
             }
             throw e;
         }
@@ -159,7 +161,7 @@ public final class DiskFile implements PageFile {
         if (!room.take(at, bytes)) {
             return false;
         }
-        if (channel.size() < at + bytes) { // a file system that takes no room before
+        if (channel.size() < at + bytes) { // the file system does not preallocate
             channel.write(ByteBuffer.allocate(1), at + bytes - 1);
         }
         return true;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A file on which every fsync fails once one has failed.
  *
  * <p>Linux reports a write-back error once per open file and marks the lost pages clean. If a
- * checkpoint's fsync took the error, the write thread's would succeed and acknowledge lost data. So
- * fsyncs run one at a time, and the first error is kept.
+ * checkpoint's fsync consumed the error, the write thread's would succeed and acknowledge lost
+ * data. So fsyncs run one at a time, and the first error is kept.
  */
 final class FailStopFile implements PageFile {
     private final PageFile file;

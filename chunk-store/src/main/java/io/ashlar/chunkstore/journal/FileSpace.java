@@ -73,15 +73,15 @@ final class FileSpace implements AutoCloseable {
         this.descriptor = Libc.open(path, Libc.O_RDWR);
     }
 
-    /** Takes room for a part of the file, which grows if it has to; false if there is none. */
+    /**
+     * Preallocates a range, extending the file if necessary. Returns false if there is no space.
+     */
     boolean take(long at, long bytes) throws IOException {
         int error = call(0, at, bytes);
         return switch (error) {
             case 0, NOT_SUPPORTED, NO_SUCH_CALL -> true;
             case NO_SPACE, NO_QUOTA, FILE_TOO_LARGE -> false;
-            default ->
-                    throw new IOException(
-                            "no room could be taken for " + path + ": error " + error);
+            default -> throw new IOException("fallocate failed for " + path + ": error " + error);
         };
     }
 
@@ -94,7 +94,7 @@ final class FileSpace implements AutoCloseable {
             case NO_SPACE, NO_QUOTA -> false;
             default ->
                     throw new IOException(
-                            "no room could be given back by " + path + ": error " + error);
+                            "punching a hole failed for " + path + ": error " + error);
         };
     }
 
@@ -127,7 +127,7 @@ final class FileSpace implements AutoCloseable {
         }
     }
 
-    /** How far the extents that were found reach from an offset on, without a gap. */
+    /** Returns the end of the contiguous extents that start at an offset. */
     private static long endOfAdjacentExtents(MemorySegment map, long from) {
         long end = from;
         for (int i = 0; i < map.get(ValueLayout.JAVA_INT, MAP_FOUND_AT); i++) {

@@ -8,47 +8,47 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allocates the pages of the file. For one thread.
+ * The page allocator of the payload file. Not thread-safe.
  *
- * <p>Two cursors move through one region after the other. The one for small writes takes every free
- * page that it passes. The one for large writes takes only runs of at least {@link #RUN_PAGES}. The
- * next region is the emptiest one, or a new one at the end of the file while none is half empty and
- * the disk has room. When that room runs low, small writes fill holes and leave it to large ones.
+ * <p>Two cursors move through one region at a time. The one for small writes takes every free page,
+ * and the one for large writes takes only runs of at least {@link #RUN_PAGES}. The next region is
+ * the emptiest one, or a new one at the end of the file if none is half empty and the disk has free
+ * space. When free space is low, small writes fill holes and leave the runs to large writes.
  */
 final class FreePages {
     /** 16 MiB. */
     static final int REGION_PAGES = 4096;
 
-    /** Of a region, a bit for each page. */
+    /** The words in a region's bitmap. */
     static final int WORDS = REGION_PAGES / Long.SIZE;
 
     /** 64 KiB. */
     static final int RUN_PAGES = 16;
 
-    /** Regions that one search for a run looks at, when the file cannot grow. */
+    /** How many regions one search for a run examines when the file cannot grow. */
     private static final int SEARCHED_REGIONS = 16;
 
-    /** After a failed search, so many pages of large writes go to holes. */
+    /** After a failed search, this many pages of large writes go to holes. */
     private static final int PAGES_BETWEEN_SEARCHES = 64;
 
-    /** The most regions in one hole punch at the start, so that its pages fit an int. */
+    /** The most regions in one hole punch at startup, so that the page count fits an int. */
     private static final int PUNCHED_REGIONS_MAX = 1 << 16;
 
-    /** Makes the file longer. */
+    /** Extends the file. */
     interface Growth {
-        /** Takes room for a region behind the others, if there is any; false if not. */
+        /** Allocates disk space for a region. Returns false if there is none. */
         boolean extend(long firstPage) throws IOException;
     }
 
-    /** A region of which some pages are free; uniform ones have no bits. */
+    /** A region's allocation state. Full and empty regions have no bitmap. */
     private static final class Region {
-        /** One bit for each page that is taken, or null if all are or none is. */
+        /** One bit per allocated page, or null if all or none are. */
         long @Nullable [] taken;
 
         /** Pages that can be allocated. A hole has none. */
         int free;
 
-        /** It is empty and takes no disk space, or is about to be punched. */
+        /** Whether it is empty and has no disk space, or is about to be punched. */
         boolean isHole;
     }
 
@@ -89,7 +89,7 @@ final class FreePages {
         this.growth = growth;
     }
 
-    /** There is one region more, all of it free. */
+    /** Appends an empty region. */
     void add() {
         if (regionCount == regions.length) {
             regions = Arrays.copyOf(regions, 2 * regionCount);
@@ -108,17 +108,17 @@ final class FreePages {
         }
     }
 
-    /** Pages of all regions that take room on the disk. */
+    /** Returns the pages of all regions that have disk space. */
     long pages() {
         return (long) (regionCount - holes) * REGION_PAGES;
     }
 
-    /** Pages that are free, in the file as it is. */
+    /** Returns the free pages, without growing the file. */
     long free() {
         return free;
     }
 
-    /** Makes sure that so many can be taken; false if there is no room. */
+    /** Ensures that this many pages are free. Returns false if there is no space. */
     boolean ensure(int count) throws IOException {
         while (free < count) {
             if (!grow()) {
@@ -147,10 +147,10 @@ final class FreePages {
     }
 
     /**
-     * For the start, once all pages in use are marked: finds out which empty regions still take
-     * disk space. Those that are fully allocated stay available. The others may be half punched, so
-     * they are punched again. If no empty region is left, one is allocated, so that a full disk can
-     * still take a commit.
+     * Determines at startup, once all used pages are marked, which empty regions still have disk
+     * space. Those that are fully allocated stay available. The others may be half punched, so they
+     * are punched again. If no empty region is left, one is allocated, so that a full disk can
+     * still accept a commit.
      */
     void classifyEmptyRegions(PageFile file) throws IOException {
         for (int i = 0; i < regionCount; i++) {
@@ -187,14 +187,14 @@ final class FreePages {
         setFree(region, REGION_PAGES);
     }
 
-    /** The disk has the room of a region that was given up, and the region may be taken again. */
+    /** Called once a released region has been punched, so that it can be allocated again. */
     void onReleased(long page) {
         punched.set(regionOf(page));
     }
 
     /**
-     * Gives up an empty region, whose room the disk can have back, if more than so many pages are
-     * free without it. Nothing is written there until {@link #onReleased}.
+     * Releases an empty region for punching, if more than {@code keptPages} are free without it. It
+     * is not allocated until {@link #onReleased}.
      *
      * @return its first page, or -1
      */
@@ -207,9 +207,9 @@ final class FreePages {
         return firstPageOf(region);
     }
 
-    /** Takes a page; there is one. Where it can be, it is the one after the last that was taken. */
+    /** Allocates a page, preferably the one after the last. One must be free. */
     long take() throws IOException {
-        Check.invariant(free > 0, "a page is taken, and none is free");
+        Check.invariant(free > 0, "no page is free");
         while (true) {
             if (small.page < REGION_PAGES) {
                 small.page = nextFree(regions[small.region], small.page);
@@ -235,7 +235,7 @@ final class FreePages {
         return regions[emptiest].free < REGION_PAGES / 2 && grow() ? grown : emptiest;
     }
 
-    /** Takes a page for a large write; there is one. */
+    /** Allocates a page for a large write. One must be free. */
     long takeInRun() throws IOException {
         if (large.page < REGION_PAGES
                 && nextFree(regions[large.region], large.page) == large.page) {
@@ -289,7 +289,7 @@ final class FreePages {
         return false;
     }
 
-    /** The region has a free page. */
+    /** The region must have a free page. */
     private static int nextTaken(Region region, int from) {
         long[] taken = region.taken;
         return taken == null ? REGION_PAGES : nextBit(taken, from, 0);
@@ -322,15 +322,15 @@ final class FreePages {
         Region region = regions[number];
         long[] taken = takenIn(region);
         long bit = 1L << page;
-        Check.invariant((taken[page >> 6] & bit) == 0, "page %s is taken twice", page);
+        Check.invariant((taken[page >> 6] & bit) == 0, "page %s is allocated twice", page);
         taken[page >> 6] |= bit;
         setFree(number, region.free - 1);
     }
 
     /**
-     * The index names this page: for the start, when all are free.
+     * Marks a page that the index references, at startup.
      *
-     * @return false if it cannot, since there is no such page, or another block has it
+     * @return false if the page does not exist or is already marked
      */
     boolean markTaken(long page) {
         if (page < firstPage || (page - firstPage) / REGION_PAGES >= regionCount) {
@@ -350,7 +350,7 @@ final class FreePages {
         return regionCount;
     }
 
-    /** Fills in which pages of regions are taken, a bit for each. */
+    /** Copies the allocation bitmaps of consecutive regions. */
     void copyTaken(int first, long[] into) {
         for (int i = first; i < regionCount && (i - first) * WORDS < into.length; i++) {
             long[] taken = regions[i].taken;
@@ -363,7 +363,7 @@ final class FreePages {
         }
     }
 
-    /** Takes what {@link #copyTaken} gave: for the start, when all are free. */
+    /** Loads bitmaps from {@link #copyTaken}, at startup, when all pages are free. */
     void take(int first, long[] all) {
         for (int i = first; i < regionCount && (i - first) * WORDS < all.length; i++) {
             int from = (i - first) * WORDS;
@@ -383,18 +383,18 @@ final class FreePages {
         return (int) region;
     }
 
-    /** Gives a page back. */
+    /** Frees a page. */
     void give(long page) {
         int region = regionOf(page);
         int at = (int) ((page - firstPage) % REGION_PAGES);
         long[] taken = takenIn(regions[region]);
         long bit = 1L << at;
-        Check.invariant((taken[at >> 6] & bit) != 0, "page %s is given back twice", page);
+        Check.invariant((taken[at >> 6] & bit) != 0, "page %s is freed twice", page);
         taken[at >> 6] &= ~bit;
         setFree(region, regions[region].free + 1);
     }
 
-    /** Gives back many pages of one region. */
+    /** Frees several pages of one region. */
     void give(PageSet.Part pages) {
         int region = regionOf(firstPageOf(pages.region));
         long[] taken = takenIn(regions[region]);
@@ -405,7 +405,7 @@ final class FreePages {
             taken[word] &= ~pages.bits[word];
             count += Long.bitCount(pages.bits[word]);
         }
-        Check.invariant(notTaken == 0, "a page of region %s is given back twice", region);
+        Check.invariant(notTaken == 0, "a page of region %s is freed twice", region);
         setFree(region, regions[region].free + count);
     }
 

@@ -3,7 +3,7 @@ package io.ashlar.chunkstore.journal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A list of numbers that grows; for one thread. */
+/** A growable list of ints. Not thread-safe. */
 final class Ints {
     private int[] numbers = new int[256];
     private int size;

@@ -186,7 +186,10 @@ final class IoRing implements AutoCloseable {
         unsubmitted++;
     }
 
-    /** Submits the queued reads, waits for so many completions, and reports all there are. */
+    /**
+     * Submits the queued reads, waits for {@code count} completions, and reports all available
+     * ones.
+     */
     void submitAndWait(int count, Completions completions) throws IOException {
         INT.setRelease(rings, submissionTailAt, submissionTail);
         long result = syscall(SYS_IO_URING_ENTER, descriptor, unsubmitted, count, ENTER_GETEVENTS);

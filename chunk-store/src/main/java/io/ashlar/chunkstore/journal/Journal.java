@@ -6,26 +6,26 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A ring of records in a file, from which an index is made whole again that loses what it was given
- * last. The index tells now and then up to where it has all on stable storage; what is before that
- * gives its room to new records. One thread writes; others may call {@link #force} and {@link
- * #release}.
+ * A ring of records in a file, from which the index recovers its unflushed updates after a crash. A
+ * checkpoint releases the records that the index has durably, for reuse. One thread appends; others
+ * may call {@link #force} and {@link #release}.
  */
 final class Journal {
     /**
-     * No record takes more than this part of the ring: so there is room for any when it is empty.
+     * A record may use at most {@code 1 / RECORD_PART} of the ring, so that it always fits an empty
+     * one.
      */
     private static final int RECORD_PART = 2;
 
-    /** Written at a time when a journal is made. */
+    /** Pages zeroed per write when a journal is created. */
     private static final int ZEROS_PAGES = 256;
 
-    /** Where a record begins in the ring, and its number. */
+    /** A record's first page in the ring, and its sequence number. */
     record Position(int page, long sequence) {}
 
-    /** What is made whole again. */
+    /** The target of a replay. */
     interface Index {
-        /** Takes a record in: each at least once, and none after a later one. */
+        /** Applies a record. Each is applied at least once, and never after a later one. */
         void apply(JournalRecord record) throws IOException;
     }
 
@@ -36,7 +36,7 @@ final class Journal {
 
     private volatile Superblock superblock;
 
-    // ---- changed only under this object's lock, and only the writing thread reads them without
+    // ---- modified only under this object's lock; only the writing thread reads them without it
 
     private ByteBuffer record = ByteBuffer.allocateDirect(64 * PageFile.PAGE_BYTES);
     private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
@@ -56,8 +56,8 @@ final class Journal {
     }
 
     /**
-     * Makes an empty one at the begin of a file. Its pages are written once now: a file system
-     * notes of each page when it is written first, and each commit would wait for that.
+     * Creates an empty journal at the start of a file. Its pages are written now, since the first
+     * write to a preallocated page updates file system metadata, which would delay each commit.
      */
     static void create(PageFile file, long tag, int ringPages) throws IOException {
         ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_PAGES * PageFile.PAGE_BYTES);
@@ -76,16 +76,16 @@ final class Journal {
     }
 
     /**
-     * Finds the end, and gives the index what it may lack.
+     * Finds the journal's end, and replays the records that the index may lack.
      *
-     * @throws WireFormatException if it is damaged other than by a power cut
+     * @throws WireFormatException if it is corrupt in a way that a power loss cannot cause
      */
     static Journal open(PageFile file, long tag, Index index) throws IOException {
         Superblock superblock = begin(file, tag);
         Recovery recovery = new Recovery(file, superblock);
         Position end = recovery.end();
         recovery.replay(end, index);
-        // What a process left in the system's cache counts from here on.
+        // Make whatever the previous process left in the page cache durable.
         file.force();
         return new Journal(file, superblock.nextRun(end.sequence()).write(file), end);
     }
@@ -95,19 +95,19 @@ final class Journal {
         return Superblock.COUNT + ringPages;
     }
 
-    /** What a record may take, in bytes. */
+    /** Returns the maximum record size, in bytes. */
     int recordBytesMax() {
         return ringPages / RECORD_PART * PageFile.PAGE_BYTES;
     }
 
-    /** Whether there is room for a record of so many bytes now. */
+    /** Whether a record of this size fits now. */
     boolean fits(long bytes) {
         int pages = JournalRecord.pagesOf(bytes);
         int left = ringPages - head;
         return (pages > left ? left + pages : pages) < ringPages - used();
     }
 
-    /** How much of the ring is taken, from 0 to 1. */
+    /** Returns the used share of the ring, from 0 to 1. */
     double fill() {
         return (double) used() / ringPages;
     }
@@ -117,18 +117,18 @@ final class Journal {
     }
 
     /**
-     * Writes a record, for which there is room.
+     * Appends a record, which must fit.
      *
      * @param kind {@link JournalRecord#COMMIT} or {@link JournalRecord#DROP}
-     * @param written first page, count, checksums; again and again
-     * @param freed first page, count; again and again
-     * @return its number
+     * @param written repeated: first page, count, checksums
+     * @param freed repeated: first page, count
+     * @return its sequence number
      */
     synchronized long append(int kind, Ints written, Ints freed, byte[] batch) throws IOException {
         long bytes = JournalRecord.bytesOf(written.size(), freed.size(), batch.length);
         Check.invariant(
                 bytes <= recordBytesMax() && fits(bytes),
-                "a record of %s bytes in a journal of %s pages, %s of them taken",
+                "a record of %s bytes in a journal of %s pages, %s of them in use",
                 bytes,
                 ringPages,
                 used());
@@ -180,22 +180,22 @@ final class Journal {
         file.write(Superblock.COUNT + (long) head, marker);
     }
 
-    /** The last record that is on stable storage. */
+    /** Returns the last fsynced record. */
     synchronized long forced() {
         return forced;
     }
 
-    /** Where the next record comes. */
+    /** Returns the position of the next record. */
     Position position() {
         return new Position(head, next);
     }
 
-    /** Notes that nothing is left to a power cut, so that damage will not be taken for one. */
+    /** Records a clean shutdown, so that later corruption is not mistaken for a torn write. */
     void end() throws IOException {
         superblock.ended(next - 1).write(file);
     }
 
-    /** The index has on stable storage what is before the position, and so have its payloads. */
+    /** Releases the records before a position, once the index and their payloads are durable. */
     void release(Position position) throws IOException {
         superblock = superblock.from(position).write(file);
     }

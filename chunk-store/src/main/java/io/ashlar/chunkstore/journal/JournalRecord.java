@@ -5,26 +5,26 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one group commit did: a batch for the index, and the pages that were written and given up
- * for it. It begins a page and takes whole ones.
+ * The record of one group commit: an index batch, and the pages that it wrote and freed. It
+ * occupies whole pages.
  *
  * <pre>
  *  0 magic     4   "ASHJ"
- *  4 kind      4   1: a commit; 2: nothing, the next record is at the ring's start;
- *                 3: a commit after which the index names pages no more that are not listed
+ *  4 kind      4   1: a commit; 2: a wrap, the next record is at the ring's start;
+ *                 3: a commit that drops pages without listing them
  *  8 tag       8   the device's
  * 16 sequence  8   one more than the record before
  * 24 run       8   see {@link Superblock}
- * 32 forced    8   the last record that was on stable storage when this one was written
- * 40 written   4   numbers that follow: a first page, a count, and that many CRC-32Cs, again and again
- * 44 freed     4   numbers that follow: a first page and a count, again and again
+ * 32 fsynced   8   the last fsynced record when this one was written
+ * 40 written   4   ints that follow, repeating: first page, count, that many CRC-32Cs
+ * 44 freed     4   ints that follow, repeating: first page, count
  * 48 batch     4   bytes that follow
  * 52 CRC-32C   4   of all that follows
- * 56 CRC-32C   4   of what is before it
+ * 56 CRC-32C   4   of the preceding bytes
  * 60 zero      4
  * </pre>
  *
- * @param pages that it takes
+ * @param pages its size in pages
  */
 record JournalRecord(
         int kind,
@@ -43,7 +43,7 @@ record JournalRecord(
     private static final int CRC_AT = 56;
     private static final int BODY_CRC_AT = 52;
 
-    /** The first page of a record, if it is one of this device; its body may be torn. */
+    /** A record's header, verified as belonging to this device. The body may still be torn. */
     record Header(
             int kind,
             long sequence,
@@ -97,9 +97,9 @@ record JournalRecord(
     }
 
     /**
-     * The header that the page begins with, or null if there is none.
+     * Decodes the header at the start of a page, or returns null.
      *
-     * @param ringPages no record is longer
+     * @param ringPages the maximum record size
      */
     static @Nullable Header header(ByteBuffer page, long tag, int ringPages) {
         if (page.getInt(0) != MAGIC
@@ -125,7 +125,7 @@ record JournalRecord(
         return isSane ? header : null;
     }
 
-    /** The whole record, or null if its body is not what was written. */
+    /** Decodes the whole record, or returns null if its body is corrupt. */
     static @Nullable JournalRecord decode(Header header, ByteBuffer record) {
         ByteBuffer body = record.slice(HEADER_BYTES, (int) header.bytes() - HEADER_BYTES);
         if (Crc32c.of(body) != header.bodyCrc) {

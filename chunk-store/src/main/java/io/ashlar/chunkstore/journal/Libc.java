@@ -50,7 +50,7 @@ final class Libc {
         return (int) ERRNO.get(state, 0L);
     }
 
-    /** For what a method handle threw. */
+    /** Converts an exception from a method handle. */
     static IOException rethrown(Throwable e) {
         return switch (e) {
             case IOException known -> known;

@@ -45,7 +45,7 @@ final class PageChanges {
         dropped.add(pages);
     }
 
-    /** Takes over changes that happened after these; they must not be used afterwards. */
+    /** Appends later changes, which must not be used afterwards. */
     void absorb(PageChanges later) {
         for (int i = 0; i < later.runs.size(); i += 2) {
             addRun(later.runs.get(i), later.runs.get(i + 1));
@@ -63,7 +63,10 @@ final class PageChanges {
         return dropped;
     }
 
-    /** All changes as one ordered list of pairs, or null if that has more than so many numbers. */
+    /**
+     * Returns all changes as one ordered list of pairs, or null if it would exceed {@code sizeMax}
+     * ints.
+     */
     int @Nullable [] toList(int sizeMax) {
         if (runs.size() > sizeMax) {
             return null;

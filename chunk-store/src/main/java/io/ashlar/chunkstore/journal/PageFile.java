@@ -5,33 +5,32 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file of pages of 4096 bytes, counted from 0. A page that is written reaches the disk whole or
- * not at all, in whatever order, until {@link #force} returns. Safe for use by any thread, as long
- * as no two write the same page.
+ * A file of 4096-byte pages. Each page write is atomic, but writes reach the disk in any order
+ * until {@link #force} returns. Thread-safe, provided that no two threads write the same page.
  */
 public interface PageFile extends AutoCloseable {
     int PAGE_BYTES = Sizes.BLOCK_BYTES;
 
-    /** Writes what the buffer has left, which is whole pages. */
+    /** Writes the buffer's remaining bytes, which must be whole pages. */
     void write(long page, ByteBuffer data) throws IOException;
 
-    /** Fills what the buffer has left. Beyond the end of the file there are zeros. */
+    /** Fills the buffer. Pages beyond the end of the file read as zeros. */
     void read(long page, ByteBuffer into) throws IOException;
 
-    /** Returns when all that was written before is on stable storage. */
+    /** Fsyncs the file. */
     void force() throws IOException;
 
-    /** So many pages there are. */
+    /** Returns the file's size in pages. */
     long pages() throws IOException;
 
     /**
-     * Takes room on the disk for pages at the end of the file; they read as zeros. False if there
-     * is none, or the file would be too long.
+     * Preallocates pages, which read as zeros. Returns false if there is no space, or the file
+     * would be too large.
      */
     boolean extend(long first, int count) throws IOException;
 
     /**
-     * Gives the disk back what these pages take; they read as zeros, or as before.
+     * Punches a hole. The pages then read as zeros, or as before.
      *
      * @return false if the file system is too full to record the hole; try again later
      */

@@ -7,12 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which pages an index names, in a file of its own, so that a start need not read the whole index.
- * It reaches as far as the index has all on stable storage; the journal has the rest.
+ * A persistent bitmap of the pages that the index references, so that startup need not scan the
+ * index. It covers the commits up to the last checkpoint; the journal has the rest.
  *
  * <pre>
- * 32 MiB     records, one behind the other
- * 32 MiB     the same, of the next generation
+ * 32 MiB     the log area: consecutive records
+ * 32 MiB     the log area of the next generation
  * then       the base: in each page 7 regions of 512 bytes, with a bit for each page of the store,
  *            lowest first; then the page's number 8, zeros, and in the last 4 bytes a CRC-32C
  *
@@ -20,22 +20,22 @@ import org.jspecify.annotations.Nullable;
  *  0 magic       4   "ASHM"
  *  4 version     4   = 1
  *  8 tag         8   the device's
- * 16 generation  8   it counts from the record 0 of the greatest one on
+ * 16 generation  8   the highest one with a record 0 is current
  * 24 number      8   in its generation
- * 32 sequence    8   of the journal: what is before that is in the map
- * 40 base pages  4   those behind them have no pages of the store yet
- * 44 swept       4   1: the map names no page that the index does not; 0: it may
- * 48 changes     4   numbers that follow: a first page, and how many were written, or below zero
- *                    how many were given up; again and again
- * 52 note        4   bytes that follow, which the index's owner wants to have again
+ * 32 sequence    8   the map includes the journal records before this one
+ * 40 base pages  4   later base pages are implicitly empty
+ * 44 swept       4   1: the map has only pages that the index references; 0: maybe more
+ * 48 changes     4   ints that follow, repeating: first page, and count written or,
+ *                    if negative, freed
+ * 52 note        4   bytes that follow, opaque state of the index
  * 56 CRC-32C     4   of all that follows the header
- * 60 CRC-32C     4   of what is before it
+ * 60 CRC-32C     4   of the preceding bytes
  * </pre>
  *
- * <p>When its room is full, what the records say goes to the base, in place, and a new generation
- * begins. Changes that are too many for a record go to the base in the same step. Changes are taken
- * in order, and the last one of a page counts; so it does no harm if a base has some of them
- * already. One thread at a time.
+ * <p>When the log area is full, its records are merged into the base in place, and a new generation
+ * starts. Changes that do not fit in a record are merged in the same step. Changes apply in order
+ * and the last one for a page wins, so replaying them over a partly updated base is safe. One
+ * thread at a time.
  */
 final class PageMap {
     private static final int MAGIC = 0x4153484D;
@@ -44,10 +44,10 @@ final class PageMap {
     private static final int BODY_CRC_AT = 56;
     private static final int CRC_AT = 60;
 
-    /** Of the records of a generation. */
+    /** The size of one generation's log area. */
     static final int LOG_PAGES = 8192;
 
-    /** No record's changes take more than this part of a generation's pages. */
+    /** A record's changes may use at most {@code 1 / RECORD_PART} of the log area. */
     private static final int RECORD_PART = 2;
 
     private static final int REGIONS_PER_PAGE = 7;
@@ -57,13 +57,13 @@ final class PageMap {
     private static final int NUMBER_AT = REGIONS_PER_PAGE * REGION_BYTES;
     private static final int BASE_CRC_AT = PageFile.PAGE_BYTES - Integer.BYTES;
 
-    /** Pages of the base that are changed at a time. */
+    /** Base pages processed at a time. */
     private static final int WINDOW_PAGES = 1024;
 
     /**
-     * A header of a record.
+     * A record's header.
      *
-     * @param isSwept whether the map names no page that the index does not
+     * @param isSwept whether the map contains only pages that the index references
      */
     private record Header(
             long generation,
@@ -84,13 +84,12 @@ final class PageMap {
         return Math.toIntExact((bytes + PageFile.PAGE_BYTES - 1) / PageFile.PAGE_BYTES);
     }
 
-    /** One record, whole. */
     private record Record(Header header, int[] changes, byte[] note) {}
 
     /**
-     * What the map knew when it was opened.
+     * The map's state when it was opened.
      *
-     * @param sequence up to which of the journal's records
+     * @param sequence the journal sequence number that it covers up to
      */
     record Known(long sequence, boolean isSwept, byte[] note) {}
 
@@ -102,15 +101,15 @@ final class PageMap {
     private long generation;
     private long number;
 
-    /** Where the next record comes, in its generation's room. */
+    /** The next record's page in the current log area. */
     private int next;
 
     private int basePages;
 
-    /** The journal's record that the next change begins with. */
+    /** The journal record at which the next changes must start. */
     private long reached;
 
-    /** Nothing can be added: the file is not what it was. */
+    /** Whether the file is unusable, so that nothing can be appended. */
     private boolean isBroken = true;
 
     private final @Nullable Known known;
@@ -124,9 +123,9 @@ final class PageMap {
     }
 
     /**
-     * Opens a map, or what may become one.
+     * Opens a map file, which may be empty.
      *
-     * @param firstPage of the store's first region
+     * @param firstPage the first page of the store's first region
      */
     static PageMap open(PageFile file, long tag, long firstPage, int logPages) throws IOException {
         return new PageMap(file, tag, firstPage, logPages);
@@ -178,8 +177,8 @@ final class PageMap {
     }
 
     /**
-     * The record that comes next, if there is one. A map that was rebuilt after damage reuses
-     * generation numbers, so a matching record may be left over from before.
+     * Returns the next record, or null. A map that was rebuilt after corruption reuses generation
+     * numbers, so a matching record may be left over from before.
      */
     private @Nullable Record next() throws IOException {
         Record found = next < logPages ? read(logAt(generation) + next, logPages - next) : null;
@@ -231,17 +230,17 @@ final class PageMap {
         return new Record(header, changes, note);
     }
 
-    /** Some regions, a bit for each page: 64 words each. */
+    /** Receives the bitmaps of consecutive regions, 64 words each. */
     interface Regions {
         void use(int first, long[] taken);
     }
 
     /**
-     * Tells which pages are taken, some regions at a time. False if the map is damaged, or has
-     * pages in use beyond the end of the store.
+     * Loads the allocation bitmaps, several regions at a time. Returns false if the map is corrupt,
+     * or has used pages beyond the end of the store.
      *
-     * @param regions that the store has
-     * @param later changes that came after the last record
+     * @param regions the store's region count
+     * @param later the changes after the last record
      */
     boolean load(int regions, PageChanges later, Regions into) throws IOException {
         Ints runs = loggedChanges();
@@ -267,7 +266,7 @@ final class PageMap {
         return false;
     }
 
-    /** How many pages the base needs to hold these changes too. */
+    /** Returns the number of base pages needed to include these changes. */
     private int basePagesWith(Ints runs) {
         long end = (long) basePages * PAGES_PER_PAGE;
         for (int i = 0; i < runs.size(); i += 2) {
@@ -277,7 +276,7 @@ final class PageMap {
         return (int) Math.ceilDiv(end, PAGES_PER_PAGE);
     }
 
-    /** So many pages of the base with the changes applied; null if one is damaged. */
+    /** Returns a range of base pages with the changes applied, or null if one is corrupt. */
     private long @Nullable [] window(int from, int count, Ints runs) throws IOException {
         long[] taken = new long[count * WORDS_PER_PAGE];
         for (int i = 0; i < count && from + i < basePages; i++) {
@@ -291,7 +290,7 @@ final class PageMap {
         return taken;
     }
 
-    /** False if the page is not what was written. */
+    /** Returns false if the page is corrupt. */
     private boolean readBase(int number, long[] into, int at) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(PageFile.PAGE_BYTES);
         file.read(baseAt(number), page);
@@ -300,7 +299,7 @@ final class PageMap {
                 && page.getInt(BASE_CRC_AT) == Crc32c.of(page.array(), 0, BASE_CRC_AT);
     }
 
-    /** Changes words that begin with a page of the base. */
+    /** Applies one run to a bitmap that starts at the given base page. */
     private void change(long[] taken, int basePage, int first, int count) {
         long begin = firstPage + (long) basePage * PAGES_PER_PAGE;
         long from = Integer.toUnsignedLong(first) - begin;
@@ -317,7 +316,7 @@ final class PageMap {
         for (int at = 0; at < next; ) {
             Record record = read(logAt(generation) + at, next - at);
             if (record == null) {
-                throw new IOException("a record of the pages could be read only once");
+                throw new IOException("a page map record became unreadable");
             }
             for (int number : record.changes) {
                 runs.add(number);
@@ -327,13 +326,13 @@ final class PageMap {
         return runs;
     }
 
-    // ---- changing
+    // ---- updating
 
     /**
-     * Adds what has changed since the last record, on stable storage. If it does not follow on that
-     * one, or the disk has no room, the map ends here, and a later start reads the index.
+     * Durably appends the changes since the last record. If they do not directly follow it, or the
+     * disk is full, the map becomes unusable and the next start scans the index.
      *
-     * @param from the journal's record with which these changes begin
+     * @param from the journal record at which these changes start
      */
     void append(long from, long to, PageChanges changes, boolean isSwept, byte[] note)
             throws IOException {
@@ -403,7 +402,7 @@ final class PageMap {
         beginGeneration(pages);
     }
 
-    /** Syncs the base, which has so many pages now. */
+    /** Syncs the base, which now has this many pages, and starts the next generation. */
     private void beginGeneration(int pages) throws IOException {
         file.force();
         basePages = pages;
@@ -424,16 +423,16 @@ final class PageMap {
     }
 
     /**
-     * Makes the map anew.
+     * Rebuilds the map.
      *
-     * @param regions that the store has
-     * @param taken fills in what is taken of regions from one on
+     * @param regions the store's region count
+     * @param taken fills in the bitmaps of consecutive regions
      * @param sequence the journal's next record
      */
     void reset(int regions, Regions taken, long sequence, byte[] note) throws IOException {
         isBroken = true;
         ByteBuffer zeros = ByteBuffer.allocate(PageFile.PAGE_BYTES);
-        file.write(logAt(0), zeros.clear()); // nobody may take the former records for these
+        file.write(logAt(0), zeros.clear()); // invalidate the old records
         file.write(logAt(1), zeros.clear());
         file.force();
         int pages = (regions + REGIONS_PER_PAGE - 1) / REGIONS_PER_PAGE;

@@ -40,7 +40,7 @@ public final class PageReader implements AutoCloseable {
         }
 
         /**
-         * @param buffer has the contents from {@code offset} on, until this returns
+         * @param buffer has the contents from {@code offset}, valid only during the call
          */
         protected abstract void onRead(ByteBuffer buffer, int offset);
 

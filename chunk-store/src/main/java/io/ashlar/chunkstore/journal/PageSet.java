@@ -112,7 +112,7 @@ final class PageSet {
     /**
      * Appends each run as its first page and its negated length.
      *
-     * @return false, leaving the list incomplete, if it would grow beyond so many numbers
+     * @return false, leaving the list incomplete, if it would grow beyond {@code sizeMax} ints
      */
     boolean appendAsFreed(Ints changes, int sizeMax) {
         for (int region = touched.nextSetBit(0);

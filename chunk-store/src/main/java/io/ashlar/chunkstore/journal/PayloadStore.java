@@ -14,50 +14,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Payloads at their final places in a file, and a journal that makes an index of them whole again.
+ * A file of payloads, each written once to its final page, and a journal from which their index is
+ * recovered.
  *
  * <pre>
  * pages 0 and 1         where the journal begins ({@link Superblock})
- * so many pages         the journal, a ring ({@link JournalRecord})
+ * ring pages            the journal, a ring ({@link JournalRecord})
  * regions of 16 MiB     payloads, a block of 4096 bytes in each page
  * </pre>
  *
- * <p>A commit writes payloads to pages that are free, and one record behind the last one; one flush
- * covers both. Nothing is ever written over what a power cut could bring back, nor over what
- * somebody may still read: a page that a commit gives up is free when that commit is on stable
- * storage, and all readers who came before it are gone.
+ * <p>A commit writes payloads to free pages and appends one record; one fsync covers both. A page
+ * is never overwritten while a power loss could make it live again, or a reader may still access
+ * it: a freed page is reused only after the commit that freed it is durable and all earlier readers
+ * have finished.
  *
- * <p>Methods are those of one thread, unless they say otherwise.
+ * <p>Methods are for the write thread unless noted.
  */
 public final class PayloadStore implements AutoCloseable {
     public static final int BLOCK_BYTES = PageFile.PAGE_BYTES;
 
-    /** Writes of at least so many blocks are allocated in runs of at least as many pages. */
+    /** Writes of at least this many blocks are allocated in runs of at least this many pages. */
     public static final int RUN_BLOCKS = FreePages.RUN_PAGES;
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadStore.class);
 
-    /** Payloads that lie side by side are written together, so many bytes of them at most. */
+    /** The maximum size of one write of adjacent payloads. */
     private static final int STAGE_BYTES = 1 << 20;
 
-    /** Pages have numbers of 32 bits: 16 TiB, which is also the longest file of ext4. */
+    /** Page numbers have 32 bits: 16 TiB, which is also ext4's maximum file size. */
     private static final long PAGES_MAX = 1L << 32;
 
-    /** The largest file of payloads. */
+    /** The maximum size of the payload file. */
     public static final long BYTES_MAX = PAGES_MAX * PageFile.PAGE_BYTES;
 
-    /** Between two looks whether readers are gone; a read of a page takes about as long. */
+    /** The poll interval while waiting for readers; about the time of one page read. */
     private static final long READERS_NANOS = 50_000;
 
     private static final long NO_RELEASE = -1;
 
-    /** 4 MiB: a disk that is told of more at once has others wait (ADR 2). */
+    /** Holes are punched 4 MiB at a time, since larger discards stall other I/O (ADR 2). */
     private static final int RELEASED_PAGES = 1024;
 
-    /** A commit takes over the dropped pages of at most so many regions, to bound its latency. */
+    /** A commit takes over the dropped pages of at most this many regions, to bound its latency. */
     private static final int DROPPED_REGIONS_MAX = 256;
 
-    /** Answers whether the disk has room for so many bytes more of this file. Any thread. */
+    /** Checks whether the file may grow by a number of bytes. Thread-safe. */
     public interface Room {
         boolean isFor(long bytes);
 
@@ -67,13 +68,16 @@ public final class PayloadStore implements AutoCloseable {
         }
     }
 
-    /** What the index makes of the journal's batches, when a store is opened. */
+    /** Receives the journal's batches when a store is opened. */
     public interface Index {
-        /** Takes a batch in: each at least once, and none after a later one. */
+        /** Applies a batch. Each is applied at least once, and never after a later one. */
         void apply(byte[] batch) throws IOException;
     }
 
-    /** Up to where the index has to have all on stable storage, and what changed until there. */
+    /**
+     * A checkpoint: the journal position up to which the index must be durable, and the page
+     * changes until then.
+     */
     public static final class Mark {
         private final Journal.Position position;
         private final long from;
@@ -101,16 +105,16 @@ public final class PayloadStore implements AutoCloseable {
     private final Journal journal;
     private FreePages free;
 
-    /** What the last {@link #mark} was given, if the map tells which pages are taken. */
+    /** The note of the last {@link #mark}, if the page map is usable. */
     private byte @Nullable [] note;
 
-    /** Pages that were written and given up since the last mark, as the map takes them. */
+    /** Pages written and freed since the last mark, for the page map. */
     private PageChanges changes;
 
-    /** The journal's record with which these begin. */
+    /** The journal record at which these changes start. */
     private long changesFrom;
 
-    /** One that the map does not have yet. */
+    /** A mark that is not in the page map yet. */
     private volatile @Nullable Mark unreleased;
 
     private final Readers readers = new Readers();
@@ -121,7 +125,7 @@ public final class PayloadStore implements AutoCloseable {
                     .slice(0, STAGE_BYTES);
     private long stagedFrom;
 
-    /** Of the commit that is being made: as its record will have them. */
+    /** The current commit's page lists, in the format of its record. */
     private final Ints written = new Ints();
 
     private final Ints freed = new Ints();
@@ -131,16 +135,16 @@ public final class PayloadStore implements AutoCloseable {
 
     private final AtomicLong releaseAbove = new AtomicLong(NO_RELEASE);
 
-    /** First pages of regions that were given up. */
+    /** The first pages of regions that are waiting to be punched. */
     private final Queue<Long> emptied = new ConcurrentLinkedQueue<>();
 
-    /** Those of them of which the disk has the room back. */
+    /** The first pages of regions that have been punched. */
     private final Queue<Long> released = new ConcurrentLinkedQueue<>();
 
-    /** Pages that the index names, or will. */
+    /** Pages referenced by the index, including pending updates. */
     private final AtomicLong named = new AtomicLong();
 
-    /** Pages that there are for payloads. */
+    /** The number of payload pages that have disk space. */
     private volatile long pages;
 
     private PayloadStore(PageFile file, PageFile mapFile, PageMap map, Journal journal, Room room)
@@ -183,11 +187,11 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /**
-     * Makes an empty store, with room for its journal and a first region.
+     * Creates an empty store, with space for its journal and one region.
      *
-     * @param tag tells its records from those that a host wrote, or another store
-     * @param journalPages what the journal takes
-     * @throws IOException if there is no such room, or the disk does not work
+     * @param tag distinguishes its records from host data and from those of other stores
+     * @param journalPages the journal's size
+     * @throws IOException if there is not enough space, or on an I/O error
      */
     public static void create(PageFile file, long tag, int journalPages) throws IOException {
         int pages = Superblock.COUNT + journalPages + FreePages.REGION_PAGES;
@@ -199,11 +203,11 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /**
-     * Opens a store, whose index may have lost what it was given last. Where {@link #note} is
-     * empty, all pages count as free until {@link #markTaken} says otherwise.
+     * Opens a store and replays the journal into its index. If {@link #note} is empty, all pages
+     * count as free until {@link #markTaken} is called for them.
      *
-     * @param mapFile for the {@link PageMap}; may be empty
-     * @throws WireFormatException if the journal is damaged other than by a power cut
+     * @param mapFile the {@link PageMap}'s file; may be empty
+     * @throws WireFormatException if the journal is corrupt in a way that a power loss cannot cause
      */
     public static PayloadStore open(
             PageFile file, PageFile mapFile, long tag, Room room, Index index) throws IOException {
@@ -248,7 +252,7 @@ public final class PayloadStore implements AutoCloseable {
         return store;
     }
 
-    /** Takes what the map says, and what the journal adds to it. */
+    /** Loads the page map, plus the journal's later changes. */
     private void take(PageMap.Known known, PageChanges later, Room room) throws IOException {
         long all = free.free();
         if (map.load(free.regions(), later, free::take)) {
@@ -263,30 +267,32 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /**
-     * What the last {@link #mark} was given, if the store knows by itself which pages the index
-     * names; then {@link #markTaken} is not to be called.
+     * Returns the note of the last {@link #mark}, if the page map was usable. In that case, {@link
+     * #markTaken} must not be called.
      */
     public Optional<byte[]> note() {
         return Optional.ofNullable(note);
     }
 
     /**
-     * The index names this page.
+     * Marks a page that the index references.
      *
-     * @throws WireFormatException if there is no such page, or it was named before
+     * @throws WireFormatException if the page does not exist or is already marked
      */
     public void markTaken(int page) {
         if (!free.markTaken(Integer.toUnsignedLong(page))) {
             throw new WireFormatException(
-                    "page " + Integer.toUnsignedString(page) + " is not there, or named twice");
+                    "page "
+                            + Integer.toUnsignedString(page)
+                            + " does not exist, or is referenced twice");
         }
         named.incrementAndGet();
     }
 
     /**
-     * The index has named all that it has: the store can be written to.
+     * Completes startup once all referenced pages are marked. The store is then writable.
      *
-     * @param kept for {@link #note}, if a later start needs no index
+     * @param kept the {@link #note} for a later start that uses the page map
      */
     public void onMarked(byte[] kept) throws IOException {
         if (note == null) {
@@ -301,9 +307,9 @@ public final class PayloadStore implements AutoCloseable {
         pages = free.pages();
     }
 
-    // ---- a commit
+    // ---- commits
 
-    /** Begins a commit: pages that nobody can read any more become free. */
+    /** Starts a commit, first reclaiming the pages that no reader can access. */
     public void begin() {
         collect(DROPPED_REGIONS_MAX);
         for (Long region = released.poll(); region != null; region = released.poll()) {
@@ -317,7 +323,7 @@ public final class PayloadStore implements AutoCloseable {
         pages = free.pages();
     }
 
-    /** Makes sure that so many blocks can be written; false if there is no room for them. */
+    /** Ensures that this many blocks can be written. Returns false if there is no space. */
     public boolean ensure(int blocks) throws IOException {
         while (!free.ensure(blocks)) {
             if (pending.isEmpty()) {
@@ -333,12 +339,15 @@ public final class PayloadStore implements AutoCloseable {
         return true;
     }
 
-    /** Writes a block to a free page and tells which; {@link #ensure} said that there is one. */
+    /** Writes a block to a free page, and returns the page. {@link #ensure} must have succeeded. */
     public int write(byte[] data, int offset, int checksum) throws IOException {
         return write(free.take(), data, offset, checksum);
     }
 
-    /** Likewise for a block of a large write: to a run of free pages, if there is one. */
+    /**
+     * Like {@link #write(byte[], int, int)}, for a large write: uses a run of free pages if there
+     * is one.
+     */
     public int writeInRun(byte[] data, int offset, int checksum) throws IOException {
         return write(free.takeInRun(), data, offset, checksum);
     }
@@ -381,7 +390,7 @@ public final class PayloadStore implements AutoCloseable {
         }
     }
 
-    /** The commit gives up a page that the index named until now, or that it wrote itself. */
+    /** Frees a page that the index referenced, or that this commit wrote. */
     public void free(int page) {
         named.decrementAndGet();
         int last = freed.size() - 2;
@@ -393,24 +402,24 @@ public final class PayloadStore implements AutoCloseable {
         }
     }
 
-    /** Which pages are not free, a bit for each. */
+    /** Returns the allocation bitmap. */
     long[] taken() {
         long[] taken = new long[free.regions() * FreePages.WORDS];
         free.copyTaken(0, taken);
         return taken;
     }
 
-    /** About what the commit's record will take, beside the batch. */
+    /** Estimates the size of the commit's record, excluding the batch. */
     public int recordBytes() {
         return 4 * (written.size() + freed.size());
     }
 
-    /** What a record may take, with its batch. */
+    /** Returns the maximum size of a record, including its batch. */
     public int recordBytesMax() {
         return journal.recordBytesMax() - JournalRecord.HEADER_BYTES;
     }
 
-    /** Whether the journal has room for the commit; if not, the index has to be forced first. */
+    /** Whether the commit fits in the journal. If not, a checkpoint is needed first. */
     public boolean fits(int batchBytes) {
         long bytes = JournalRecord.bytesOf(written.size(), freed.size(), batchBytes);
         Check.invariant(
@@ -422,19 +431,20 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /**
-     * Ends the commit: from here on the end of this process cannot undo it. {@link #force} does the
-     * same for a power cut.
+     * Completes the commit, which then survives a process crash. After {@link #force}, it also
+     * survives a power loss.
      *
-     * @param batch what the index is to be given, now and after a crash
+     * @param batch the index batch, which is replayed after a crash
      */
     public void commit(byte[] batch) throws IOException {
         commit(JournalRecord.COMMIT, batch);
     }
 
     /**
-     * Likewise, if the index names pages no more then that were not given up one by one: {@link
-     * #free(int[])} is told of them later. The record does not list those pages, so recovery must
-     * have no reason to verify them: all earlier commits are synced before it is written.
+     * Like {@link #commit(byte[])}, for a batch that drops pages without freeing them individually;
+     * they are passed to {@link #free(int[])} later. The record does not list those pages, so
+     * recovery must have no reason to verify them: all earlier commits are synced before it is
+     * written.
      */
     public void commitDrop(byte[] batch) throws IOException {
         if (!isAllForced()) {
@@ -456,7 +466,7 @@ public final class PayloadStore implements AutoCloseable {
         lastPiece = 0;
     }
 
-    /** Returns when all commits until the call are on stable storage. Any thread. */
+    /** Fsyncs all earlier commits. Thread-safe. */
     public void force() throws IOException {
         journal.force();
     }
@@ -466,22 +476,22 @@ public final class PayloadStore implements AutoCloseable {
         pending.reclaim(journal.forced(), free);
     }
 
-    // ---- the journal's room
+    // ---- checkpoints
 
-    /** How much of the journal is taken, from 0 to 1. */
+    /** Returns the used share of the journal, from 0 to 1. */
     public double journalFill() {
         return journal.fill();
     }
 
     /**
-     * What the index is to put on stable storage next: all commits until now, which are forced. The
-     * former one was released, or never will be.
+     * Starts a checkpoint of all commits so far, which must be fsynced. The previous mark has been
+     * released or abandoned.
      *
-     * @param isSwept whether {@link #free(int[])} has been told of all that was dropped
-     * @param kept for {@link #note}
+     * @param isSwept whether all dropped pages have been passed to {@link #free(int[])}
+     * @param kept the {@link #note}
      */
     public Mark mark(boolean isSwept, byte[] kept) {
-        Check.invariant(isAllForced(), "the index would get what a power cut may undo");
+        Check.invariant(isAllForced(), "a checkpoint would include commits that are not fsynced");
         collect(Integer.MAX_VALUE);
         Journal.Position position = journal.position();
         Mark before = unreleased;
@@ -498,14 +508,17 @@ public final class PayloadStore implements AutoCloseable {
         return mark;
     }
 
-    /** Whether a power cut undoes nothing. Any thread. */
+    /** Whether all commits are fsynced. Thread-safe. */
     public boolean isAllForced() {
         return journal.isAllForced();
     }
 
-    /** The index has all before the mark on stable storage. Any thread, one after the other. */
+    /**
+     * Completes a checkpoint, once the index is durable up to the mark. Any thread, one call at a
+     * time.
+     */
     public void release(Mark mark) throws IOException {
-        addToMap(mark); // before the journal forgets it
+        addToMap(mark); // before the journal releases the records
         journal.release(mark.position);
     }
 
@@ -518,14 +531,14 @@ public final class PayloadStore implements AutoCloseable {
         unreleased = null;
     }
 
-    // ---- any thread
+    // ---- thread-safe
 
-    /** Returns when all that was written until now is on stable storage. */
+    /** Fsyncs the payload file. */
     public void forceFile() throws IOException {
         file.force();
     }
 
-    /** Gives up pages that the index names no more since a commit that was forced. */
+    /** Frees pages that an fsynced drop removed from the index. */
     public void free(int[] runs) {
         pending.addDropped(runs);
         for (int i = 0; i < runs.length; i += 2) {
@@ -533,30 +546,30 @@ public final class PayloadStore implements AutoCloseable {
         }
     }
 
-    /** What the file takes on the disk. */
+    /** Returns the file's disk usage. */
     public long fileBytes() {
         return (journal.firstPageAfter() + pages) * PageFile.PAGE_BYTES;
     }
 
-    /** Bytes in the file that payloads take. */
+    /** Returns the bytes of live payloads. */
     public long usedBytes() {
         return named.get() * PageFile.PAGE_BYTES;
     }
 
-    /** Bytes in the file that new payloads can take, now or in a moment. */
+    /** Returns the bytes in the file that are free, or about to be. */
     public long freeBytes() {
         return (pages - named.get()) * PageFile.PAGE_BYTES;
     }
 
     /**
-     * Has the next commit give up a region that is empty, if more than so many bytes are free
-     * without it; then {@link #release()} gives its room back to the disk.
+     * Makes the next commit release an empty region, if more than {@code keptBytes} are free
+     * without it. {@link #release()} then punches it.
      */
     public void requestRelease(long keptBytes) {
         releaseAbove.set(keptBytes / PageFile.PAGE_BYTES);
     }
 
-    /** Gives back the room of regions that were given up. One thread, and not the write thread. */
+    /** Punches the released regions. Called by one thread other than the write thread. */
     public void release() throws IOException {
         for (Long region = emptied.peek(); region != null; region = emptied.peek()) {
             for (int part = 0; part < FreePages.REGION_PAGES; part += RELEASED_PAGES) {
@@ -568,7 +581,10 @@ public final class PayloadStore implements AutoCloseable {
         }
     }
 
-    /** To be called before a page is looked up in the index; the answer is for {@link #leave}. */
+    /**
+     * Registers a reader, before it looks up a page in the index. Pass the result to {@link
+     * #leave}.
+     */
     public int enter() {
         return readers.enter();
     }
@@ -577,12 +593,15 @@ public final class PayloadStore implements AutoCloseable {
         readers.leave(entered);
     }
 
-    /** Fills the buffer with pages that follow each other. */
+    /** Reads consecutive pages. */
     public void read(int page, ByteBuffer into) throws IOException {
         file.read(Integer.toUnsignedLong(page), into);
     }
 
-    /** Ends in good order, if all is forced; nothing else is under way. See {@link #mark}. */
+    /**
+     * Records a clean shutdown, if all commits are fsynced. Nothing else may be in progress. See
+     * {@link #mark}.
+     */
     public void end(boolean isSwept, byte[] kept) throws IOException {
         if (!isAllForced()) {
             return;

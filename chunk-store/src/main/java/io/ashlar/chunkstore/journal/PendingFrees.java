@@ -41,7 +41,7 @@ final class PendingFrees {
 
     private Unreachable collected = new Unreachable();
 
-    /** Pages that wait for the readers counted in {@link #readersRoom}. */
+    /** Pages that wait for the readers of epoch {@link #readersRoom}. */
     private @Nullable Unreachable waiting;
 
     private int readersRoom;
@@ -78,7 +78,10 @@ final class PendingFrees {
         }
     }
 
-    /** Takes over the dropped pages of at most so many regions, and records them as changes. */
+    /**
+     * Takes over the dropped pages of at most {@code regionsMax} regions, and records them as
+     * changes.
+     */
     void collectDropped(int regionsMax, PageChanges changes) {
         synchronized (dropped) {
             for (int i = 0; i < regionsMax; i++) {

@@ -3,15 +3,15 @@ package io.ashlar.chunkstore.journal;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Tells when all who could know a page are gone. Readers count themselves in one of two rooms; who
- * wants to write pages anew, which nobody finds any more, has the readers that come use the other
- * room, and waits until the first one is empty.
+ * Epoch-based reclamation for pages. Readers register in the current one of two epochs. To reuse
+ * pages that the index no longer references, the writer starts the other epoch and waits until the
+ * old one has no readers.
  */
 final class Readers {
     private final AtomicIntegerArray inside = new AtomicIntegerArray(2);
     private volatile int room;
 
-    /** To be called before a page is looked up; the answer is for {@link #leave}. */
+    /** Registers a reader, before it looks up a page. Pass the result to {@link #leave}. */
     int enter() {
         while (true) {
             int entered = room;
@@ -23,12 +23,12 @@ final class Readers {
         }
     }
 
-    /** To be called when the page was read. */
+    /** Unregisters a reader, after it has read the page. */
     void leave(int entered) {
         inside.decrementAndGet(entered);
     }
 
-    /** Sends who comes from here on into the other room, which is empty; tells the former one. */
+    /** Starts a new reader epoch, and returns the previous one. */
     int turn() {
         int former = room;
         room = 1 - former;

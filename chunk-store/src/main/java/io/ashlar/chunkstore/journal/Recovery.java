@@ -11,21 +11,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out how far a journal reaches after its process ended, however it did.
+ * Finds the end of a journal after a shutdown or crash.
  *
- * <p>A power cut may take any page that was not forced, and leave what was written after it. So the
- * records end with the first that is not whole, or whose payloads are not what its checksums say.
- * Only payloads of records after the last force can be missing, and only those that no later record
- * gave up: a page is written anew when the record that gave it up is on stable storage, so what
- * lies in it then says nothing. A record that is damaged although a later one or a {@link
- * SyncMarker} says that it was forced is no end: the disk has lost it, and nothing is opened.
+ * <p>A power loss may drop any page that was not fsynced, while keeping later ones. The journal
+ * therefore ends at the first record that is incomplete, or whose payloads do not match their
+ * checksums. Only records after the last fsync can have missing payloads. Pages that a later record
+ * freed are not verified, since they may have been reused once that record was durable. A corrupt
+ * record that a later one or a {@link SyncMarker} shows to have been fsynced is not the end: the
+ * disk has lost data, and opening fails.
  */
 final class Recovery {
     private final PageFile file;
     private final Superblock superblock;
     private final ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
 
-    /** Records that a power cut may have taken something of, in order. */
+    /** The records that a power loss may have torn, in order. */
     private final ArrayDeque<Doubtful> doubtful = new ArrayDeque<>();
 
     private record Doubtful(Journal.Position position, int[] written, int[] freed) {}
@@ -36,9 +36,9 @@ final class Recovery {
     }
 
     /**
-     * Where the next record belongs.
+     * Returns the position of the next record.
      *
-     * @throws WireFormatException if records are damaged that had been forced
+     * @throws WireFormatException if fsynced records are corrupt
      */
     Journal.Position end() throws IOException {
         Journal.Position at = begin();
@@ -81,13 +81,13 @@ final class Recovery {
         return new Journal.Position(superblock.page(), superblock.sequence());
     }
 
-    /** Gives all records before the end to the index, in order. */
+    /** Replays all records before the end into the index, in order. */
     void replay(Journal.Position end, Journal.Index index) throws IOException {
         Journal.Position at = begin();
         while (at.sequence() < end.sequence()) {
             JournalRecord next = read(at);
             if (next == null) {
-                throw new IOException("record " + at.sequence() + " could be read only once");
+                throw new IOException("record " + at.sequence() + " became unreadable");
             }
             index.apply(next);
             at = after(at, next);
@@ -100,7 +100,7 @@ final class Recovery {
                 next == superblock.ringPages() ? 0 : next, record.sequence() + 1);
     }
 
-    /** The record that belongs here, or null if it is not there, or not whole. */
+    /** Reads the record expected at a position, or returns null if it is missing or incomplete. */
     private @Nullable JournalRecord read(Journal.Position at) throws IOException {
         JournalRecord.Header header = header(at.page());
         if (header == null
@@ -149,7 +149,7 @@ final class Recovery {
         return forced;
     }
 
-    /** Where the first record begins of whose payloads any is missing that still counts. */
+    /** Returns the position of the first record with a missing live payload, or null. */
     private Journal.@Nullable Position firstBad() throws IOException {
         TreeMap<Integer, Written> live = new TreeMap<>(Integer::compareUnsigned);
         for (Doubtful record : doubtful) {

@@ -68,7 +68,7 @@ final class RegionsByFreePages {
         return NONE;
     }
 
-    /** Likewise among the regions that are partly used, other than the given one. */
+    /** Like {@link #emptiest}, among the partly used regions other than the given one. */
     int emptiestPartialExcept(int region) {
         for (int head = EMPTY_BUCKET - 1; head >= 0; head--) {
             int node = next[head];

@@ -14,18 +14,18 @@ import java.util.Optional;
  *  0 magic        4   "ASHB"
  *  4 version      4   = 1
  *  8 tag          8   the device's
- * 16 generation   8   the greater one counts
+ * 16 generation   8   the higher one is current
  * 24 ring pages   4   of the journal
  * 28 page         4   in the ring: the first record that the index may lack
  * 32 sequence     8   that record's
  * 40 run          8   of the process that wrote it, one more at each start
  * 48 former       8   the last record of all former runs
- * 56 CRC-32C      4   of what is before it
+ * 56 CRC-32C      4   of the preceding bytes
  * </pre>
  *
- * @param former records up to this one are known to be on stable storage: they were found intact
- *     when this run began, or it has ended in good order. A later one of another run was given up,
- *     whatever of it still lies in the ring
+ * @param former records up to this one are durable: they were found intact when this run started,
+ *     or the run shut down cleanly. A later record of another run was discarded, even if it is
+ *     still in the ring
  */
 record Superblock(
         long tag, long generation, int ringPages, int page, long sequence, long run, long former) {
@@ -34,7 +34,7 @@ record Superblock(
     private static final int VERSION = 1;
     private static final int CRC_AT = 56;
 
-    /** The one that counts, if there is any of this device. */
+    /** Reads the newest valid copy for this device, if any. */
     static Optional<Superblock> read(PageFile file, long tag) throws IOException {
         Optional<Superblock> newest = Optional.empty();
         ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
@@ -96,18 +96,21 @@ record Superblock(
         file.force();
     }
 
-    /** The next one, for a journal that begins later. */
+    /** Returns the next superblock, with a later journal start. */
     Superblock from(Journal.Position position) {
         return new Superblock(
                 tag, generation + 1, ringPages, position.page(), position.sequence(), run, former);
     }
 
-    /** The next one, for a process that ends in good order. */
+    /** Returns the next superblock, for a clean shutdown. */
     Superblock ended(long last) {
         return new Superblock(tag, generation + 1, ringPages, page, sequence, run, last);
     }
 
-    /** The next one, for a process that starts and found intact what is before a sequence. */
+    /**
+     * Returns the next superblock, for a new run that found the records before a sequence number
+     * intact.
+     */
     Superblock nextRun(long next) {
         return new Superblock(tag, generation + 1, ringPages, page, sequence, run + 1, next - 1);
     }

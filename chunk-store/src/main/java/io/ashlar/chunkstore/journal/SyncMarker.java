@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says that the journal was synced up to a record. Without it, damage to the last synced commit
+ * Records that the journal was synced up to a record. Without it, damage to the last synced commit
  * would look like a torn write, and recovery would undo an acknowledged commit.
  *
  * <p>It is written after each fsync, to the page where the next record will begin, and is not
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *  4 version   4   = 1
  *  8 tag       8   the device's
  * 16 run       8   see {@link Superblock}
- * 24 forced    8   the last record that is on stable storage
+ * 24 fsynced   8   the last record that is on stable storage
  * 32 CRC-32C   4   of the bytes before it
  * </pre>
  */

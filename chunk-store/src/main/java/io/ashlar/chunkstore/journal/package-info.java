@@ -1,7 +1,7 @@
 /**
- * The file in which a device keeps payloads at their final places, and the journal that names them.
- * Plain code over {@link io.ashlar.chunkstore.journal.PageFile}, without RocksDB, so that tests run
- * it on a disk that forgets.
+ * A device's payload file and its journal. It depends only on {@link
+ * io.ashlar.chunkstore.journal.PageFile}, not on RocksDB, so that tests can run it on a simulated
+ * disk that loses unsynced writes.
  */
 @org.jspecify.annotations.NullMarked
 package io.ashlar.chunkstore.journal;

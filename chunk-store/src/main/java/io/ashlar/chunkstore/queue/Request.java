@@ -5,17 +5,20 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import org.jspecify.annotations.Nullable;
 
-/** What the queue has to know of a request. */
+/** The scheduler's view of a request. */
 public interface Request {
-    /** Whose it is: volumes take turns. Null for what no host asked for: all of that is as one. */
+    /**
+     * Returns its volume, for round-robin scheduling. Null for background I/O, which shares one
+     * queue.
+     */
     @Nullable VolumeId volume();
 
-    /** Writes of one group keep their order. Null for those that need none. */
+    /** Returns the group whose writes must stay in order, or null. */
     @Nullable PgId group();
 
-    /** What it moves, about. */
+    /** Returns its approximate size. */
     int bytes();
 
-    /** Blocks that can be read together with those beside them; null if it goes alone. */
+    /** Returns its range if it can be merged with adjacent reads, or null. */
     @Nullable BlockRange range();
 }

@@ -3,28 +3,27 @@ package io.ashlar.chunkstore.queue;
 import java.util.List;
 
 /**
- * Decides which requests go to a disk next. Plain: time comes in, nothing waits here, and whoever
- * uses it takes care that one thread at a time does.
+ * A disk's I/O scheduler. It never blocks, takes the time as a parameter, and is not thread-safe.
  *
- * <p>Volumes take turns ({@link WaitingRequests}). Writes that go together are one commit; those of
- * a placement group keep their order, and all others may pass each other: a commit is forced with
- * all before it, and readers see it whole. Reads have no order among each other or beside writes:
- * who wants to see a write waits for its answer first.
+ * <p>Volumes are served round-robin ({@link WaitingRequests}). Writes that are taken together form
+ * one commit. A placement group's writes stay in order, and others may be reordered: a commit is
+ * fsynced with all earlier ones, and is atomic for readers. Reads are not ordered among themselves
+ * or against writes; a caller that must see a write waits for its completion.
  *
- * <p>Where reads go first, each kind has a deadline. Writes are held while anybody reads, so that
- * the disk's head stays where it is wanted and more of them share a commit; when they were held for
- * so long, they have the disk, and reads are held until the commit is complete, or for so long.
+ * <p>With the deadline policy, reads have priority. Writes are held while there are reads, which
+ * reduces seeks and enlarges commits. Once the write deadline passes, writes get the disk, and
+ * reads are held until the commit completes or the read deadline passes.
  */
 public final class RequestQueue<R extends Request, W extends Request> {
-    /** Nothing can be taken before something else happens. */
+    /** Returned if nothing can be taken until another event occurs. */
     public static final long LATER = Long.MAX_VALUE;
 
-    /** Of one commit; a batch above it goes alone. */
+    /** The limits of one commit. A larger batch is committed alone. */
     private static final int COMMIT_WRITES_MAX = 1024;
 
     private static final long COMMIT_BYTES_MAX = 4L << 20;
 
-    /** Of reads that are made one. */
+    /** The maximum size of a merged read. */
     private static final long READ_BYTES_MAX = 256 << 10;
 
     private final boolean isReadsFirst;
@@ -33,13 +32,13 @@ public final class RequestQueue<R extends Request, W extends Request> {
     private final WaitingRequests<R> reads = new WaitingRequests<>(false);
     private final WaitingRequests<W> writes = new WaitingRequests<>(true);
 
-    /** Reads that are at the disk. */
+    /** The number of reads in flight. */
     private int reading;
 
-    /** Since when writes wait of which none was taken, and no commit was under way. */
+    /** Since when the queued writes have been waiting with no commit in progress. */
     private long writesHeldSince;
 
-    /** Whether a commit has the disk for itself, and since when. */
+    /** Whether a commit has exclusive use of the disk, and since when. */
     private boolean isWritesTurn;
 
     private long writesTurnSince;
@@ -50,16 +49,16 @@ public final class RequestQueue<R extends Request, W extends Request> {
         this.writeHeldNanosMax = writeHeldNanosMax;
     }
 
-    /** Whatever comes goes to the disk as soon as somebody can take it there. */
+    /** Creates a scheduler that dispatches requests as soon as a thread is available. */
     public static <R extends Request, W extends Request> RequestQueue<R, W> asTheyCome() {
         return new RequestQueue<>(false, 0, 0);
     }
 
     /**
-     * Reads go before writes.
+     * Creates a scheduler that prioritizes reads.
      *
-     * @param readHeldNanosMax so long reads wait for a commit at most
-     * @param writeHeldNanosMax so long writes wait for reads at most
+     * @param readHeldNanosMax the longest that reads wait for a commit
+     * @param writeHeldNanosMax the longest that writes wait for reads
      */
     public static <R extends Request, W extends Request> RequestQueue<R, W> readsFirst(
             long readHeldNanosMax, long writeHeldNanosMax) {
@@ -78,10 +77,10 @@ public final class RequestQueue<R extends Request, W extends Request> {
     }
 
     /**
-     * Takes reads that go to the disk as one, in the order of their blocks.
+     * Takes adjacent reads that form one disk read, in block order.
      *
-     * @param into is empty
-     * @return 0 if it took any; else after how many nanoseconds to ask again
+     * @param into must be empty
+     * @return 0 if it took any, else the nanoseconds until the next attempt
      */
     public long takeReads(List<R> into, long nowNanos) {
         if (reads.count() == 0) {
@@ -97,12 +96,12 @@ public final class RequestQueue<R extends Request, W extends Request> {
         return 0;
     }
 
-    /** What {@link #takeReads} gave has been read. */
+    /** Completes the reads from {@link #takeReads}. */
     public void onRead() {
         reading--;
     }
 
-    /** Likewise for the writes of a commit; one at a time. */
+    /** Like {@link #takeReads}, for the writes of one commit. One commit at a time. */
     public long takeWrites(List<W> into, long nowNanos) {
         if (writes.count() == 0) {
             return LATER;
@@ -119,7 +118,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
         return 0;
     }
 
-    /** What {@link #takeWrites} gave has been written. */
+    /** Completes the writes from {@link #takeWrites}. */
     public void onWritten(long nowNanos) {
         isWritesTurn = false;
         writesHeldSince = nowNanos;
@@ -141,7 +140,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
         return writes.bytes();
     }
 
-    /** Whether nobody reads or wants to: writes that were held can go. */
+    /** Whether no read is queued or in flight, so that held writes can proceed. */
     public boolean isIdleOfReads() {
         return reading == 0 && reads.count() == 0;
     }

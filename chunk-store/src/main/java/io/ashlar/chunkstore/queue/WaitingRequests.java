@@ -13,19 +13,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests of one kind that wait for a disk. As long as all that wait can go together, they go as
- * they came. Else volumes take turns, a request each time: who has one waits for one of each other
- * volume, however many these have.
+ * The queued reads, or writes, of one disk. If all of them fit in one batch, they go in arrival
+ * order. Otherwise volumes are served round-robin, so a request waits for only one request of each
+ * other volume.
  *
- * <p>Where requests of a group keep their order, one takes those along that came before it in its
- * group, whosever they are.
+ * <p>If a group's requests must stay in order, a request is preceded by the earlier ones of its
+ * group, whichever volume they belong to.
  */
 final class WaitingRequests<T extends Request> {
-    /** So many of a volume are looked at for those that can be read together. */
+    /** How many of a volume's requests are examined for merging. */
     private static final int LOOKED_AT_MAX = 64;
 
     private static final class Waiting<T> {
-        /** Null when it has gone: it may still be in one of the lists. */
+        /** Null once taken; the entry may still be in another list. */
         @Nullable T request;
 
         Waiting(T request) {
@@ -33,19 +33,19 @@ final class WaitingRequests<T extends Request> {
         }
     }
 
-    /** What a volume has, in the order in which it came. */
+    /** One volume's requests, in arrival order. */
     private record Line<T>(@Nullable VolumeId volume, ArrayDeque<Waiting<T>> waiting) {}
 
     private final boolean isOrdered;
 
-    /** Those that have no turn yet. */
+    /** Requests that are not assigned to a volume's queue yet. */
     private final ArrayDeque<T> arrived = new ArrayDeque<>();
 
     private final Map<@Nullable VolumeId, Line<T>> lines = new HashMap<>();
     private final ArrayDeque<Line<T>> turns = new ArrayDeque<>();
     private final Map<@Nullable PgId, ArrayDeque<Waiting<T>>> groups = new HashMap<>();
 
-    /** Those that are in {@link #lines}. */
+    /** The number of requests in {@link #lines}. */
     private int linedUp;
 
     private long bytes;
@@ -71,9 +71,9 @@ final class WaitingRequests<T extends Request> {
     }
 
     /**
-     * Takes some that go together, always one if there is any.
+     * Takes one batch, with at least one request if any is queued.
      *
-     * @param into is empty
+     * @param into must be empty
      */
     void take(List<T> into, int countMax, long bytesMax) {
         Check.invariant(into.isEmpty(), "%s requests are still there", into.size());
@@ -135,7 +135,7 @@ final class WaitingRequests<T extends Request> {
         }
     }
 
-    /** The first that has not gone; those that have are dropped. */
+    /** Returns the first request that has not been taken, dropping those that have. */
     private static <T> @Nullable T first(ArrayDeque<Waiting<T>> waiting) {
         while (!waiting.isEmpty() && waiting.getFirst().request == null) {
             waiting.removeFirst();
@@ -158,17 +158,16 @@ final class WaitingRequests<T extends Request> {
     }
 
     /**
-     * Adds those whose blocks lie right before or behind what was taken, so that all are read
-     * together.
+     * Adds the requests that are adjacent to the one taken, so that all are read together.
      *
-     * @param into one request; then more, in the order of their blocks
-     * @param bytesMax of all together
+     * @param into one request on entry; all of them in block order on return
+     * @param bytesMax the limit for their total size
      */
     void takeNeighbours(List<T> into, long bytesMax) {
         T taken = into.getFirst();
         Line<T> line = linedUp == 0 || taken.range() == null ? null : lines.get(taken.volume());
         boolean isAny = line != null;
-        while (isAny) { // a stream may have come in any order
+        while (isAny) { // a sequential stream may have arrived out of order
             isAny = takeSomeNeighbours(Objects.requireNonNull(line), into, bytesMax);
         }
     }

@@ -1,4 +1,4 @@
-/** In which order a device's requests go to its disk. */
+/** I/O scheduling for a device's disk. */
 @NullMarked
 package io.ashlar.chunkstore.queue;
 

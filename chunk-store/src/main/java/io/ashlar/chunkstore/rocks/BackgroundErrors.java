@@ -45,7 +45,7 @@ final class BackgroundErrors extends org.rocksdb.Logger {
         }
     }
 
-    /** How many flushes have failed for lack of space since the database was opened. */
+    /** Returns how many flushes have failed for lack of space since the database was opened. */
     long flushesWithoutSpace() {
         return flushesWithoutSpace.get();
     }

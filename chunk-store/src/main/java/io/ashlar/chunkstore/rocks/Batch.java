@@ -9,13 +9,13 @@ import org.rocksdb.WriteBatch;
  * The RocksDB batch that one group commit fills, reused for the next. Owned by the write thread.
  */
 public final class Batch implements AutoCloseable {
-    /** A batch that grew beyond this gives its memory back after use. */
+    /** A batch that grew beyond this size releases its memory after use. */
     private static final long KEPT_BYTES_MAX = 8L << 20;
 
     private WriteBatch batch = new WriteBatch(1 << 20);
     private int rangeTombstones;
 
-    /** Both buffers are direct; what lies between position and limit is copied. */
+    /** Copies the remaining bytes of two direct buffers. */
     public void put(ColumnFamilyHandle family, ByteBuffer key, ByteBuffer value)
             throws RocksDBException {
         batch.put(family, key, value);
@@ -25,7 +25,7 @@ public final class Batch implements AutoCloseable {
         batch.put(family, key, value);
     }
 
-    /** The buffer is direct. */
+    /** The buffer must be direct. */
     public void delete(ColumnFamilyHandle family, ByteBuffer key) throws RocksDBException {
         batch.delete(family, key);
     }
@@ -34,7 +34,7 @@ public final class Batch implements AutoCloseable {
         batch.delete(family, key);
     }
 
-    /** Removes keys from {@code from} to before {@code to}. */
+    /** Deletes the keys from {@code from} up to, but excluding, {@code to}. */
     public void deleteRange(ColumnFamilyHandle family, byte[] from, byte[] to)
             throws RocksDBException {
         batch.deleteRange(family, from, to);
@@ -45,7 +45,7 @@ public final class Batch implements AutoCloseable {
         return rangeTombstones;
     }
 
-    /** As {@link RocksStore#apply} takes it. */
+    /** Returns the serialized batch, for {@link RocksStore#apply}. */
     byte[] contents() throws RocksDBException {
         return batch.data();
     }

@@ -16,12 +16,12 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Where the contents of each block are. RocksDB has it all; what was used lately is here, so that
- * most reads and writes ask it nothing.
+ * Maps each block to the location of its contents. RocksDB has the whole index; this class caches
+ * recent units, so that most reads and writes need no lookup.
  *
- * <p>What a commit changes is shown to readers at one instant, and stays here until RocksDB has it;
- * so whoever finds a unit neither here nor there knows that there is none. A reader that asks
- * RocksDB notices if a unit was changed, and forgotten here, meanwhile.
+ * <p>A commit's changes become visible to readers atomically, and stay cached until RocksDB has
+ * them, so a unit that is in neither does not exist. A reader that loads from RocksDB detects if
+ * the unit was changed and evicted meanwhile.
  */
 final class BlockIndex {
     private static final String WHAT = "places of blocks";
@@ -32,13 +32,13 @@ final class BlockIndex {
     /** The share of slow loads is a moving average over about this many. */
     private static final int LOADS_AVERAGED = 64;
 
-    /** 16 blocks of a chunk's layer, counted in such units from the chunk's first. */
+    /** Identifies a unit: 16 consecutive blocks of a chunk's layer. */
     record Key(PgId pg, ChunkId chunk, int unit) {
         byte[] bytes() {
             return Keys.block(pg, chunk, unit * Unit.BLOCKS);
         }
 
-        /** The generated one gives units of adjacent chunks the same values. */
+        /** The generated hash code would collide for units of adjacent chunks. */
         @Override
         public int hashCode() {
             return (chunk.hashCode() * 0x9E3779B9 + pg.hashCode()) * 0x85EBCA6B + unit;
@@ -56,7 +56,7 @@ final class BlockIndex {
     private static final class Known {
         final Unit unit;
 
-        /** The commit that changed it last, or 0 if it was only read. */
+        /** The commit that last changed it, or 0 if it was only read. */
         final long commit;
 
         Known(Unit unit, long commit) {
@@ -75,23 +75,23 @@ final class BlockIndex {
     /** From 0 to 1. Updated without a lock: a lost sample does not matter. */
     private volatile double slowLoadShare;
 
-    /** All below is guarded by this. The least recently used is first. */
+    /** The LRU cache, oldest first. Its monitor guards the fields below. */
     private final LinkedHashMap<Key, Known> known = new LinkedHashMap<>(1024, 0.75f, true);
 
-    /** The newest commit that readers see. */
+    /** The newest commit that is visible to readers. */
     private long shown;
 
     /** The newest commit that RocksDB has. */
     private long stored;
 
-    /** The newest commit of which a unit was forgotten. */
+    /** The newest commit of which a unit was evicted. */
     private long forgotten;
 
-    /** A group that has nothing any more, while RocksDB does not know it yet. */
+    /** A group that has been dropped, but not yet in RocksDB. */
     private @Nullable PgId dropped;
 
     /**
-     * @param unitsMax so many units are kept, or as many as one commit or one read needs
+     * @param unitsMax the cache size, which one commit or read may exceed
      */
     BlockIndex(
             RocksDB db,
@@ -108,9 +108,9 @@ final class BlockIndex {
         this.clock = clock;
     }
 
-    // ---- the write thread's
+    // ---- write thread
 
-    /** A unit as the newest commit left it. */
+    /** Returns a unit as of the newest commit. */
     Unit current(Key key) throws RocksDBException {
         synchronized (known) {
             Known found = known.get(key);
@@ -118,10 +118,10 @@ final class BlockIndex {
                 return found.unit;
             }
         }
-        return load(key); // nobody else changes it
+        return load(key); // only this thread changes it
     }
 
-    /** Whether the newest commit, or one before, has left anything of the unit. */
+    /** Whether the unit has any block, as of the newest commit. */
     boolean isNamed(Key key) throws RocksDBException {
         synchronized (known) {
             Known found = known.get(key);
@@ -132,7 +132,7 @@ final class BlockIndex {
         return db.get(family, readOptions, key.bytes()) != null;
     }
 
-    /** Readers see all of these from here on. Returns the commit's number for {@link #onStored}. */
+    /** Publishes a commit's units to readers. Returns the commit's number for {@link #onStored}. */
     long show(Map<Key, Unit> changed) {
         synchronized (known) {
             shown++;
@@ -141,7 +141,7 @@ final class BlockIndex {
         }
     }
 
-    /** Likewise: the group has nothing any more. */
+    /** Publishes the drop of a group. */
     void showDropped(PgId pg) {
         synchronized (known) {
             known.keySet().removeIf(key -> key.pg.equals(pg));
@@ -150,14 +150,16 @@ final class BlockIndex {
         }
     }
 
-    // ---- any thread's
+    // ---- any thread
 
-    /** RocksDB has all commits up to this one. A drop is applied alone, and at once. */
+    /**
+     * Records that RocksDB has all commits up to this one. A drop is applied alone and immediately.
+     */
     void onStored(long commit) {
         synchronized (known) {
             if (dropped != null) {
                 dropped = null;
-                forgotten = ++shown; // what was read from RocksDB until now may be too old
+                forgotten = ++shown; // units loaded from RocksDB so far may be stale
             }
             stored = commit;
             forgetSome();
@@ -189,7 +191,7 @@ final class BlockIndex {
         }
     }
 
-    /** The units that a range touches, in order, all as some commit left them. */
+    /** Returns the units that a range touches, in order, all as of one commit. */
     List<Unit> find(PgId pg, BlockRange range) throws RocksDBException {
         int first = range.first() / Unit.BLOCKS;
         int count = (range.end() - 1) / Unit.BLOCKS - first + 1;
@@ -199,7 +201,7 @@ final class BlockIndex {
             List<Key> missing = new ArrayList<>();
             synchronized (known) {
                 if (forgotten <= asOf) {
-                    // Else one of these may have been changed since it was read.
+                    // Otherwise one of them may have changed since it was loaded.
                     loaded.forEach((key, unit) -> known.putIfAbsent(key, new Known(unit, 0)));
                 }
                 List<Unit> units = new ArrayList<>(count);
@@ -239,12 +241,12 @@ final class BlockIndex {
                 : Unit.decode(Seal.open(WHAT, bytes, value));
     }
 
-    /** The value for a key. */
+    /** Encodes a unit as the value for a key. */
     static byte[] value(byte[] key, Unit unit) {
         return Seal.close(key, unit.encode());
     }
 
-    /** The unit of a key and its value, as they lie in RocksDB. */
+    /** Decodes a unit from its RocksDB key and value. */
     static Unit unit(byte[] key, byte[] value) {
         return Unit.decode(Seal.open(WHAT, key, value));
     }

@@ -11,9 +11,9 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Finds keys in a column family whose values may be damaged. A RocksDB iterator reads the value
- * together with the key, and when that fails gives neither; one bad block would hide all chunks
- * after it.
+ * Finds keys in a column family whose values may be corrupt. A RocksDB iterator reads the value
+ * with the key, and returns neither if that fails, so one corrupt block would hide all later
+ * chunks.
  */
 final class BlockKeys {
     private static final BigInteger END = BigInteger.ONE.shiftLeft(Keys.BLOCK_BYTES * 8);
@@ -39,7 +39,10 @@ final class BlockKeys {
         }
     }
 
-    /** An iterator says that there is a key before a bound, if not which: so find the bound. */
+    /**
+     * Finds the key by binary search over the upper bound, since an iterator still reveals whether
+     * a key exists below a bound.
+     */
     private byte[] firstFromByHalving(byte[] from) throws RocksDBException {
         BigInteger low = new BigInteger(1, Arrays.copyOf(from, Keys.BLOCK_BYTES));
         BigInteger high = END.subtract(BigInteger.ONE);

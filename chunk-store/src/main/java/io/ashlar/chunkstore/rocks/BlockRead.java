@@ -18,12 +18,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One read of a range in progress: it collects and verifies the blocks. For one thread. */
+/** An in-progress read of a range, which collects and verifies its blocks. Not thread-safe. */
 final class BlockRead implements PackedBlocks.Found {
-    /** Compressed blocks that are read at a time. */
+    /** The most compressed blocks read at a time. */
     private static final int PACKED_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
 
-    /** Keeps the digest of a bad block apart from any good one's. */
+    /** Distinguishes a corrupt block's digest from any intact block's. */
     private static final long BAD_BLOCK = 0xBADB_10C0_BADB_10C1L;
 
     private final ChunkReader.Scratch scratch;
@@ -32,7 +32,7 @@ final class BlockRead implements PackedBlocks.Found {
     private final boolean isKept;
     private final Consumer<BlockRead> done;
 
-    /** All blocks, or one at a time if they are only verified. */
+    /** All blocks, or a buffer for one if they are only verified. */
     private final byte[] data;
 
     private final int[] checksums;
@@ -43,11 +43,11 @@ final class BlockRead implements PackedBlocks.Found {
 
     private List<Unit> units = List.of();
 
-    /** Extents that are being read, and one more until {@link #release}. */
+    /** The extents in flight, plus one until {@link #release}. */
     private int holds = 1;
 
     /**
-     * @param isKept whether the contents are wanted, and not only their checksums
+     * @param isKept whether the contents are needed, not only the checksums
      */
     BlockRead(
             ChunkReader.Scratch scratch,
@@ -64,7 +64,7 @@ final class BlockRead implements PackedBlocks.Found {
         this.checksums = new int[range.count()];
         if (range.chunk().isOfFirstLayer()) {
             Arrays.fill(checksums, Crc32c.OF_ZERO_BLOCK);
-        } // else they are Blocks.ABSENT
+        } // otherwise they stay Blocks.ABSENT
     }
 
     /** Queues the reads of all blocks that are in pages. A scrub always reads from the disk. */
@@ -102,7 +102,7 @@ final class BlockRead implements PackedBlocks.Found {
         scratch.pages.add(new Pages(from, count, bypassesCache));
     }
 
-    /** Reads the blocks that RocksDB has; after {@link #readPages}. */
+    /** Reads the blocks that are stored in RocksDB. Must follow {@link #readPages}. */
     void readPacked(PackedBlocks.View view) {
         List<Integer> packed = new ArrayList<>();
         for (int i = 0; i < range.count(); i++) {
@@ -130,7 +130,7 @@ final class BlockRead implements PackedBlocks.Found {
         }
     }
 
-    /** Everything is queued: the callback comes when the last extent has been read. */
+    /** Called once all extents are queued. The callback runs when the last has been read. */
     void release() {
         if (--holds == 0) {
             done.accept(this);
@@ -164,7 +164,7 @@ final class BlockRead implements PackedBlocks.Found {
         @Override
         protected void onError(IOException e) {
             if (count == 1) {
-                bad(from, "the disk does not give it: " + e.getMessage());
+                bad(from, "read error: " + e.getMessage());
             } else {
                 for (int i = from; i < from + count; i++) {
                     queue(i, 1, false); // to find the bad ones
@@ -215,7 +215,7 @@ final class BlockRead implements PackedBlocks.Found {
         }
     }
 
-    /** The units that the range touches, as they were read. */
+    /** Returns the units that the range touches, as they were read. */
     List<Unit> units() {
         return units;
     }
@@ -230,7 +230,7 @@ final class BlockRead implements PackedBlocks.Found {
         return new Inspection(checksums, bad);
     }
 
-    /** What these blocks add to the digest of their chunk. */
+    /** Returns these blocks' contribution to their chunk's digest. */
     long digest() {
         long digest = ChunkDigest.OF_ZEROS;
         for (int i = 0; i < range.count(); i++) {

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * 36  version           1   = 1
  * 37  zero              2
  * 39  kind              1   0: data; 1: lost, no replica had the block intact; 2: all zeros, which
- *                           hide what lies below; 3: compressed data. Only 0 and 3 have data
+ *                           hide older layers; 3: compressed data. Only 0 and 3 have data
  * 40  block checksum    4   CRC-32C of the data, as it entered the cluster
  * 44  header checksum   4   CRC-32C of bytes 0 to 44: binds the data to group, chunk and block
  * 48  data           4096   fewer if compressed: an LZ4 block
@@ -27,16 +27,16 @@ final class BlockRecord {
     static final int RECORD_BYTES = Keys.BLOCK_BYTES + VALUE_BYTES;
     static final byte VERSION = 1;
 
-    /** Version and flag of a block that is lost, as one number. */
+    /** The version and kind of a lost block, as one int. */
     private static final int LOST = VERSION << 24 | 1;
 
-    /** Version and kind of a block of zeros that hides what lies below. */
+    /** The version and kind of an explicit zero block. */
     private static final int ZEROS = VERSION << 24 | 2;
 
-    /** Version and kind of a block whose data is compressed. */
+    /** The version and kind of a compressed block. */
     private static final int COMPRESSED = VERSION << 24 | 3;
 
-    /** What does not get smaller by an eighth is not worth what each read of it would cost. */
+    /** Compression must save at least an eighth to be worth its cost on each read. */
     private static final int COMPRESSED_BYTES_MAX = Sizes.BLOCK_BYTES / 8 * 7;
 
     private static final int BLOCK_CHECKSUM = Keys.BLOCK_BYTES + 4;
@@ -50,20 +50,20 @@ final class BlockRecord {
     private final MemorySegment body =
             MemorySegment.ofBuffer(record.slice(DATA, COMPRESSED_BYTES_MAX));
 
-    /** The key's buffer, ready to be given to RocksDB. */
+    /** Sets the key, and returns its buffer for RocksDB. */
     ByteBuffer key(PgId pg, ChunkId chunk, int block) {
         Keys.putBlock(key.clear(), pg, chunk, block);
         return key.flip();
     }
 
-    /** The value for the key that was set last, ready to be given to RocksDB. */
+    /** Encodes the value for the current key, and returns its buffer for RocksDB. */
     ByteBuffer encode(byte[] data, int offset, int checksum) {
         encodeHeader(VERSION << 24, checksum);
         record.put(DATA, data, offset, Sizes.BLOCK_BYTES);
         return value.clear();
     }
 
-    /** Likewise, with compressed data if that is worth it. */
+    /** Like {@link #encode}, but compresses the data if that saves enough. */
     ByteBuffer encodeCompressed(byte[] data, int offset, int checksum) {
         int bytes = Lz4.compress(block(data, offset), body);
         if (bytes <= 0) {
@@ -82,7 +82,7 @@ final class BlockRecord {
         record.putInt(HEADER_CHECKSUM, Crc32c.of(covered.clear()));
     }
 
-    /** An empty buffer for RocksDB to read the value into. */
+    /** Returns an empty buffer for RocksDB to read the value into. */
     ByteBuffer valueToFill() {
         return value.clear();
     }
@@ -92,8 +92,8 @@ final class BlockRecord {
     }
 
     /**
-     * Copies the data out, if there is any, over zeros; {@link #problem} is to be asked afterwards,
-     * of the copy. What cannot be decompressed does not match its checksum then.
+     * Copies the data, if any, into a zeroed target. The caller must then verify the copy with
+     * {@link #problem}; data that cannot be decompressed fails that check.
      */
     void copyData(int valueBytes, byte[] target, int offset) {
         if (valueBytes == VALUE_BYTES) {
@@ -103,7 +103,7 @@ final class BlockRecord {
         }
     }
 
-    /** Whether it says that no replica had the block intact. */
+    /** Whether the record marks a lost block. */
     boolean isLost(int valueBytes) {
         return valueBytes == HEADER_BYTES
                 && record.getInt(HEADER_CHECKSUM) == Crc32c.of(covered.clear())
@@ -117,8 +117,8 @@ final class BlockRecord {
     }
 
     /**
-     * What is wrong with the record under the key that was set last, whose data was copied to
-     * {@code data}; empty if nothing is.
+     * Verifies the record for the current key, whose data was copied to {@code data}. Returns the
+     * problem, or an empty string.
      */
     String problem(int valueBytes, byte[] data, int offset) {
         if (valueBytes == HEADER_BYTES

@@ -2,8 +2,8 @@ package io.ashlar.chunkstore.rocks;
 
 /**
  * Decides which reads bypass the page cache. Filling the cache takes five times the CPU of a large
- * direct read, and a scan would evict what hosts read often. So a large read goes through the cache
- * only if it repeats a recent one. Thread-safe: a race only changes the choice.
+ * direct read, and a scan would evict frequently read data. So a large read uses the cache only if
+ * it repeats a recent one. Thread-safe: a race only changes the choice.
  */
 final class CacheAdmission {
     /** 64 KiB. */

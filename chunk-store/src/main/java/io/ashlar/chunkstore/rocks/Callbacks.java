@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands consecutive callbacks of one executor over as one task. An event loop then wakes once, and
- * sends their answers together. For one thread. Never throws.
+ * Submits consecutive callbacks for one executor as one task, so that an event loop wakes once and
+ * sends their responses together. Not thread-safe. Never throws.
  */
 final class Callbacks {
     private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
@@ -45,12 +45,12 @@ final class Callbacks {
         } catch (RejectedExecutionException e) {
             LOG.debug("{} results have no receiver any more", callbacks.size());
         } catch (RuntimeException | Error e) {
-            // Of an executor that runs callbacks on this thread, which others wait for.
+            // From a direct executor. This thread must survive, since others wait for it.
             failure.set("a callback failed: " + e, e);
         }
     }
 
-    /** One that throws does not keep the others from running. */
+    /** An exception from one callback does not prevent the others from running. */
     private static void runAll(List<Runnable> callbacks, int from) {
         int next = from;
         try {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * Has RocksDB put on stable storage what it got since the last time, when half of the journal is
- * taken or much is in memory; then the journal has that room again. The write thread decides and
- * begins, between two commits; a thread of its own waits for the files.
+ * Flushes RocksDB's memtables when the journal is half full or the memtables are large, and then
+ * releases that part of the journal. The write thread starts a checkpoint between two commits, and
+ * a dedicated thread waits for the flush.
  */
 final class Checkpoints {
     private static final double FILL_MAX = 0.5;
@@ -35,18 +35,18 @@ final class Checkpoints {
     private final Condition changed = lock.newCondition();
     private final Thread thread;
 
-    /** What is under way, if anything. */
+    /** The checkpoint in progress, or null. */
     private PayloadStore.@Nullable Mark mark;
 
     private boolean isClosed;
 
-    // ---- the write thread's
+    // ---- write thread
 
     private long bytes;
     private int rangeTombstones;
 
     /**
-     * @param bytesMax what may be in memory before it is written to files
+     * @param bytesMax the memtable size that triggers a checkpoint
      */
     Checkpoints(
             String name,
@@ -70,9 +70,9 @@ final class Checkpoints {
     }
 
     /**
-     * Waits until the journal has room for a commit with a batch of so many bytes.
+     * Waits until a commit with a batch of this size fits in the journal.
      *
-     * @return false if it has none, and the index cannot be flushed for lack of space
+     * @return false if it does not, and the index cannot be flushed for lack of space
      */
     boolean awaitRoom(int batchBytes) throws RocksDBException, IOException {
         while (!payloads.fits(batchBytes)) {
@@ -84,7 +84,7 @@ final class Checkpoints {
         return true;
     }
 
-    /** A commit is complete. */
+    /** Starts a checkpoint if one is due. Called after each commit. */
     void afterCommit(Batch batch) throws RocksDBException, IOException {
         bytes += batch.bytes();
         rangeTombstones += batch.rangeTombstones();
@@ -116,13 +116,13 @@ final class Checkpoints {
         }
     }
 
-    /** False if the checkpoint is stalled for lack of space. */
+    /** Waits for the checkpoint. Returns false if it is stalled for lack of space. */
     private boolean awaitEnd() throws RocksDBException, IOException {
         lock.lock();
         try {
             while (mark != null) {
                 if (failure.isSet()) {
-                    throw new IOException("the index takes nothing any more");
+                    throw new IOException("the index has failed");
                 }
                 if (store.isFlushStalled()) {
                     return false;
@@ -144,7 +144,7 @@ final class Checkpoints {
                     java.util.concurrent.locks.LockSupport.parkNanos(
                             store.isFlushStalled() ? STALLED_LOOK_NANOS : LOOK_NANOS);
                     if (isClosed()) {
-                        return; // the next start takes it from the journal
+                        return; // the next start replays the journal
                     }
                 }
                 stamp.afterFlush();
@@ -187,7 +187,7 @@ final class Checkpoints {
         }
     }
 
-    /** When the write thread has ended. */
+    /** Must be called after the write thread has stopped. */
     void close() {
         lock.lock();
         try {

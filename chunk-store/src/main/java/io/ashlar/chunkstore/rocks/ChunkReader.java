@@ -25,9 +25,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Reads the contents of chunks. For reader threads, each with a scratch of its own. */
+/** Reads chunk contents. Used by the reader threads, each with its own scratch. */
 final class ChunkReader {
-    /** Blocks of the largest chunk. */
+    /** The number of blocks in the largest chunk. */
     static final int BLOCKS_MAX = Sizes.CHUNK_BYTES_MAX / Sizes.BLOCK_BYTES;
 
     private final RocksDB db;
@@ -76,8 +76,8 @@ final class ChunkReader {
     }
 
     /**
-     * Starts to read the verified contents of one layer as of one instant. The callback comes once,
-     * at the latest when the scratch's pages are drained, and must not throw.
+     * Starts an atomic, verified read of one layer. The callback runs once, at the latest when the
+     * scratch's pages are drained, and must not throw.
      */
     void read(Scratch scratch, PgId pg, BlockRange range, Consumer<ReadResult> done) {
         if (failure.isSet()) {
@@ -98,14 +98,17 @@ final class ChunkReader {
                 });
     }
 
-    /** Checksums and damage as of one instant. Never throws for what lies on the disk. */
+    /**
+     * Atomically collects a range's checksums and corrupt blocks. Never throws because of disk
+     * contents.
+     */
     Inspection inspect(Scratch scratch, PgId pg, BlockRange range) {
         return verify(scratch, pg, range).inspection();
     }
 
     /**
-     * See {@link io.ashlar.chunkstore.ChunkDigest}. Of what the device really holds: a block that
-     * is damaged or cannot be read makes the digest another than a good copy's.
+     * Computes a {@link io.ashlar.chunkstore.ChunkDigest} from the stored data. A corrupt or
+     * unreadable block makes it differ from any intact replica's.
      */
     long digest(Scratch scratch, PgId pg, ChunkId chunk) throws RocksDBException {
         int end = endOf(pg, chunk);
@@ -176,13 +179,13 @@ final class ChunkReader {
         }
     }
 
-    /** Returns when no commit is half visible. */
+    /** Waits until no commit is partly visible. */
     void awaitCommit() {
         gate.lock();
         gate.unlock();
     }
 
-    /** A block after all that the chunk has. */
+    /** Returns an upper bound on the chunk's block numbers. */
     private int endOf(PgId pg, ChunkId chunk) throws RocksDBException {
         int end = 0;
         byte[] first = Keys.block(pg, chunk, 0);
@@ -204,7 +207,7 @@ final class ChunkReader {
         return hasUnnamed ? BLOCKS_MAX : end;
     }
 
-    /** Chunks that have any block, in order. */
+    /** Lists the non-empty chunks, in order. */
     List<ChunkId> chunks(PgId pg, Optional<ChunkId> after, int max) throws RocksDBException {
         List<ChunkId> chunks = new ArrayList<>();
         byte[] group = Keys.group(pg);
@@ -235,7 +238,7 @@ final class ChunkReader {
         }
     }
 
-    /** The groups that have chunks. */
+    /** Returns the groups that have chunks. */
     Set<PgId> groups() throws RocksDBException {
         Set<PgId> groups = new HashSet<>();
         try (RocksIterator units = db.newIterator(family, readOptions)) {

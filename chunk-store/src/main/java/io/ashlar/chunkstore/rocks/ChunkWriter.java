@@ -14,11 +14,11 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
 /**
- * Changes the contents of chunks: payloads go to their pages at once, and what the index is to say
- * of them into the batch when the commit ends. The write thread's.
+ * Modifies chunk contents. Payloads are written to their pages immediately, and index updates are
+ * added to the batch at the end of the commit. Owned by the write thread.
  */
 final class ChunkWriter {
-    /** The most that a unit takes in a batch, with its key. */
+    /** The maximum size of a unit in a batch, with its key. */
     static final int UNIT_BYTES = 192;
 
     private final PayloadStore payloads;
@@ -27,7 +27,7 @@ final class ChunkWriter {
     private final PoolSizes sizes;
     private final ColumnFamilyHandle family;
 
-    /** What this commit changes. */
+    /** The units that this commit changes. */
     private final Map<BlockIndex.Key, Unit.Draft> drafts = new LinkedHashMap<>();
 
     private Map<BlockIndex.Key, Unit> changed = Map.of();
@@ -46,14 +46,14 @@ final class ChunkWriter {
         this.family = family;
     }
 
-    /** A new commit begins. */
+    /** Starts a commit. */
     void begin() {
         drafts.clear();
         changed = Map.of();
         hasPacked = false;
     }
 
-    /** About what the index will get of this commit, in bytes. */
+    /** Estimates the size of this commit's index updates, in bytes. */
     int bytes() {
         return drafts.size() * UNIT_BYTES;
     }
@@ -82,10 +82,10 @@ final class ChunkWriter {
     }
 
     /**
-     * Sets new contents, for which there is room. Absent blocks become trimmed ones; those of zeros
-     * too, in a first layer, and hide what lies below in others.
+     * Writes blocks, for which space has been reserved. Absent blocks are trimmed. Zero blocks are
+     * trimmed in a first layer, and hide older layers in any other.
      *
-     * @param isCompressed whether data is to be made smaller that can be
+     * @param isCompressed whether to compress the blocks that are compressible
      */
     void put(Batch batch, PgId pg, BlockRange range, Blocks blocks, boolean isCompressed)
             throws RocksDBException, IOException {
@@ -149,12 +149,12 @@ final class ChunkWriter {
                         set(batch, pg, range.chunk(), unit, slot, block, place, checksum));
     }
 
-    /** The layer has the blocks no more. */
+    /** Removes the blocks from the layer. */
     void trim(Batch batch, PgId pg, BlockRange range) throws RocksDBException, IOException {
         setAll(batch, pg, range, Unit.ABSENT, Blocks.ABSENT);
     }
 
-    /** Makes the blocks read as zeros, whatever lies below. */
+    /** Makes the blocks read as zeros, regardless of older layers. */
     void hide(Batch batch, PgId pg, BlockRange range) throws RocksDBException, IOException {
         if (range.chunk().isOfFirstLayer()) {
             trim(batch, pg, range);
@@ -169,8 +169,8 @@ final class ChunkWriter {
     }
 
     /**
-     * Moves to pages what {@link PackedBlocks} has of a unit that is not compressed, in a commit of
-     * its own. What is damaged stays damaged.
+     * Migrates a unit's uncompressed blocks from {@link PackedBlocks} to pages, in a dedicated
+     * commit. Corrupt blocks stay corrupt.
      */
     void moveFormer(Batch batch, BlockIndex.Key key) throws RocksDBException, IOException {
         Unit former = index.current(key);
@@ -182,7 +182,7 @@ final class ChunkWriter {
             there += former.place(slot) == Unit.ABSENT ? 0 : 1;
         }
         if (!index.isNamed(key)) {
-            sizes.add(key.pg(), there); // nobody has counted them
+            sizes.add(key.pg(), there); // not counted yet
         }
         for (PackedBlocks.Plain block : packed.plain(key.pg(), key.chunk(), first)) {
             int slot = block.number() - first;
@@ -231,15 +231,15 @@ final class ChunkWriter {
     }
 
     /**
-     * Removes all chunks of the group, in a commit of its own. Its pages stay taken until {@link
-     * DroppedGroups} has found them.
+     * Removes all of a group's chunks, in a dedicated commit. Its pages stay allocated until {@link
+     * DroppedGroups} frees them.
      */
     void drop(Batch batch, PgId pg) throws RocksDBException {
         batch.deleteRange(family, Keys.group(pg), Keys.afterGroup(pg));
         packed.drop(batch, pg);
     }
 
-    /** The commit is complete: the index gets its part. */
+    /** Adds the commit's index updates to the batch. */
     void finish(Batch batch) throws RocksDBException {
         changed = new LinkedHashMap<>();
         for (var draft : drafts.entrySet()) {
@@ -254,12 +254,12 @@ final class ChunkWriter {
         }
     }
 
-    /** What the commit changed, for readers. */
+    /** Returns the units that the commit changed, for publishing to readers. */
     Map<BlockIndex.Key, Unit> changed() {
         return changed;
     }
 
-    /** Whether it changed anything that {@link PackedBlocks} has or had. */
+    /** Whether the commit changed any block that is, or was, in {@link PackedBlocks}. */
     boolean hasPacked() {
         return hasPacked;
     }

@@ -20,13 +20,13 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * Which blocks each layer of a chunk has (docs/protocol.md, "Layers"), so that a reader finds the
- * newest layer that has a block without asking for it in each. One small record for each chunk of a
- * layer above the first, changed in the batch that changes the blocks; first layers need none,
- * since nothing lies below them. Contents are one bit for each block, up to the last that is there.
+ * Bitmaps of the blocks that each layer of a chunk contains (docs/protocol.md, "Layers"), so that a
+ * reader finds the newest layer with a block without a lookup in each. There is one small record
+ * per chunk and layer, updated in the same batch as the blocks. First layers need none, since
+ * nothing is below them. A record has one bit per block, up to the last one present.
  */
 final class Covers {
-    /** Chunks whose cover the write thread has at hand. */
+    /** The number of bitmaps that the write thread caches. */
     private static final int RECENT_MAX = 8_192;
 
     private static final String WHAT = "map of a layer's blocks";
@@ -39,13 +39,13 @@ final class Covers {
     private final IndexBacklog backlog;
 
     /**
-     * The write thread's: as they are after all that was added to its present batch. The oldest is
-     * forgotten only between two batches.
+     * The write thread's cache, including the current batch's changes. Entries are evicted only
+     * between batches.
      */
     private final LinkedHashMap<Place, BitSet> recent = new LinkedHashMap<>(16, 0.75f, true);
 
     /**
-     * The write thread's: groups that its present batch drops, while the database still has them.
+     * The groups that the current batch drops, which RocksDB still has. Owned by the write thread.
      */
     private final Set<PgId> dropped = new HashSet<>();
 
@@ -60,9 +60,9 @@ final class Covers {
         this.backlog = backlog;
     }
 
-    // ---- the write thread's
+    // ---- write thread
 
-    /** A new batch begins. */
+    /** Starts a batch. */
     void begin() throws RocksDBException {
         dropped.clear();
         if (recent.size() > RECENT_MAX) {
@@ -73,7 +73,7 @@ final class Covers {
         }
     }
 
-    /** The layer gets these blocks, save those that are absent. */
+    /** Adds these blocks to the layer, and removes those that are absent. */
     void put(Batch batch, PgId pg, BlockRange range, Blocks blocks) throws RocksDBException {
         if (range.chunk().isOfFirstLayer()) {
             return;
@@ -86,7 +86,7 @@ final class Covers {
         change(batch, pg, range.chunk(), cover, changed);
     }
 
-    /** The layer has all of these blocks from here on, or none of them. */
+    /** Adds all blocks of a range to the layer, or removes them. */
     void set(Batch batch, PgId pg, BlockRange range, boolean isThere) throws RocksDBException {
         if (range.chunk().isOfFirstLayer()) {
             return;
@@ -97,7 +97,7 @@ final class Covers {
         change(batch, pg, range.chunk(), cover, changed);
     }
 
-    /** Everything of the group goes; its records go with its state. */
+    /** Drops a group from the cache. Its records are deleted with its state. */
     void drop(PgId pg) {
         recent.keySet().removeIf(place -> place.pg().equals(pg));
         dropped.add(pg);
@@ -130,12 +130,12 @@ final class Covers {
         }
     }
 
-    // ---- any thread's
+    // ---- any thread
 
     /**
-     * The blocks of some layers of a chunk, by layer.
+     * Returns the bitmaps of a range of a chunk's layers, by layer.
      *
-     * @throws WireFormatException if a record is damaged
+     * @throws WireFormatException if a record is corrupt
      */
     NavigableMap<Long, BitSet> of(PgId pg, VolumeId volume, long index, long first, long last)
             throws RocksDBException {

@@ -50,7 +50,7 @@ final class Defragmenter {
     }
 
     /**
-     * @param units those that the range touches
+     * @param units the units that the range touches
      */
     void onRead(PgId pg, BlockRange range, List<Unit> units, Blocks blocks) {
         if (range.count() < Unit.BLOCKS || isWriting.get() || clock.nanos() - nextNanos < 0) {

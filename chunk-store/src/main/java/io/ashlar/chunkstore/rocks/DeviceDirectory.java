@@ -16,22 +16,22 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
-/** Formats a directory, and checks before opening that it is the right one. */
+/** Formats a device directory, and verifies its identity before it is opened. */
 public final class DeviceDirectory {
     static final String DATABASE = "db";
 
-    /** Payloads, and the journal. */
+    /** The payload file, which includes the journal. */
     static final String BLOCKS = "blocks";
 
-    /** Which parts of that are taken, from a clean end to the next start. */
+    /** The page map. */
     static final String PAGES = "pages";
 
     public static final String BACKUPS = "control-state";
 
-    /** What a fresh file system has in its root. */
+    /** Present in the root of a new file system. */
     private static final String LOST_AND_FOUND = "lost+found";
 
-    /** What was set aside begins with this. */
+    /** The prefix of directories that were set aside. */
     private static final String ASIDE = "aside-";
 
     private DeviceDirectory() {}
@@ -61,7 +61,7 @@ public final class DeviceDirectory {
             new RocksStore(config, directory.resolve(DATABASE), true, Optional.empty()).close();
             DeviceIdentity.forceDirectory(directory.resolve(DATABASE));
             makeBlocks(config, device);
-            // Last: a directory that has an identity has all the rest.
+            // Written last, so that a directory with an identity is complete.
             new DeviceIdentity(
                             config.cluster(), device, config.node(), DeviceIdentity.FORMAT_VERSION)
                     .write(directory);
@@ -84,7 +84,7 @@ public final class DeviceDirectory {
         }
     }
 
-    /** Makes the file for payloads. */
+    /** Creates the payload file. */
     static void makeBlocks(DeviceConfig config, DeviceId device) throws IOException {
         try (DiskFile file = DiskFile.create(config.directory().resolve(BLOCKS))) {
             PayloadStore.create(
@@ -96,11 +96,11 @@ public final class DeviceDirectory {
     }
 
     /**
-     * Moves what is in the directory into one in it, so that it can be formatted anew and nothing
-     * is lost that somebody may still want to look at.
+     * Moves the directory's contents into a subdirectory, so that it can be reformatted while the
+     * old data stays available for inspection.
      *
-     * @return where it is now; empty if there was nothing
-     * @throws DeviceException if it cannot be moved
+     * @return the new location, or empty if there was nothing to move
+     * @throws DeviceException if the move fails
      */
     public static Optional<Path> setAside(Path directory, DeviceId device) {
         Path aside = directory.resolve(ASIDE + device);
@@ -110,7 +110,7 @@ public final class DeviceDirectory {
             }
             Files.deleteIfExists(directory.resolve(ReserveFile.FILE));
             Files.createDirectories(aside);
-            // The identity first: what is left behind by a crash is then no device.
+            // Move the identity first, so that a crash leaves no valid device behind.
             for (String name :
                     List.of(
                             DeviceIdentity.FILE,
@@ -160,9 +160,9 @@ public final class DeviceDirectory {
     }
 
     /**
-     * The identity of the device that the configuration means.
+     * Returns the identity of the configured device.
      *
-     * @throws DeviceException if the directory is not that
+     * @throws DeviceException if the directory does not hold that device
      */
     public static DeviceIdentity check(DeviceConfig config) {
         Path directory = config.directory();

@@ -19,8 +19,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose device a directory is. Lies in the directory as a text file of five lines, written last
- * when a device is formatted: a directory without it holds no device.
+ * A device's identity, stored as a text file of five lines. It is written last during a format, so
+ * a directory without it holds no device.
  *
  * <pre>
  * ashlar-device 4
@@ -30,22 +30,25 @@ import org.jspecify.annotations.Nullable;
  * crc32c 1a2b3c4d     of the lines above
  * </pre>
  *
- * @param version of the format. 1 and 2 have all in RocksDB; from 3 on payloads have a file of
- *     their own; in 4 none are left in the former layout
+ * @param version the format version. In 1 and 2, payloads are in RocksDB; from 3 on they have their
+ *     own file; in 4, none remain in the old layout
  */
 public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int version) {
     static final String FILE = "ashlar-device";
 
-    /** What every supported build reads. A later one may be written only once it is active. */
+    /**
+     * The version that every supported build reads. A later one may be written only once it is
+     * active.
+     */
     static final int FORMAT_VERSION = FormatVersion.OLDEST.device();
 
     private static final int BLOCKS_FILE_VERSION = 3;
     private static final int FILE_BYTES_MAX = 1024;
 
     /**
-     * What the directory says, or empty if it has no identity file.
+     * Reads a directory's identity, or returns empty if it has no identity file.
      *
-     * @throws DeviceException if the file cannot be read, is damaged or of another version
+     * @throws DeviceException if the file is unreadable, corrupt or of an unknown version
      */
     public static Optional<DeviceIdentity> read(Path directory) {
         Path file = directory.resolve(FILE);
@@ -130,12 +133,12 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
                 cause);
     }
 
-    /** Whether payloads have a file of their own. */
+    /** Whether the device has a payload file. */
     boolean hasBlocksFile() {
         return version >= BLOCKS_FILE_VERSION;
     }
 
-    /** Whether blocks may be left that were written before that. */
+    /** Whether blocks in the old layout may remain. */
     boolean mayHaveFormerBlocks() {
         return version < FORMAT_VERSION;
     }
@@ -149,7 +152,7 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
     }
 
     /**
-     * Writes the file and makes it durable, all or nothing.
+     * Writes the file atomically and durably.
      *
      * @throws IOException if the directory cannot be written
      */

@@ -12,9 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
 
 /**
- * What waits for a device's threads. {@link RequestQueue} decides what goes next; here threads wait
- * for it. Limited in requests and bytes of each kind: callers admit I/O by credits, so that a full
- * queue is a broken invariant and not a state to be waited out.
+ * The blocking queue of a device's threads, ordered by {@link RequestQueue}. Reads and writes are
+ * each limited in count and bytes. Callers admit I/O by credits, so a full queue is an invariant
+ * violation.
  */
 final class DeviceQueue {
     /** A batch of reads ends with the request that reaches this size. */
@@ -26,7 +26,7 @@ final class DeviceQueue {
     private final Kind reads;
     private final Kind writes;
 
-    /** One of the two kinds of requests; guarded by the lock. */
+    /** The state of the reads or of the writes. Guarded by the lock. */
     private final class Kind {
         final String name;
         final int pendingMax;
@@ -39,7 +39,7 @@ final class DeviceQueue {
         long taken;
         long submissions;
 
-        /** Of all until {@link #changedNanos}: how many there were, times how long. */
+        /** The integral of the queue length over time, up to {@link #changedNanos}. */
         long waitNanos;
 
         long changedNanos = clock.nanos();
@@ -81,13 +81,13 @@ final class DeviceQueue {
             submissions++;
         }
 
-        /** Before the number of requests changes. */
+        /** Must be called before the queue length changes. */
         private void noteWaits(long now) {
             waitNanos += waiting * (now - changedNanos);
             changedNanos = now;
         }
 
-        /** Waits until {@code take} gives something; not when closed and drained. */
+        /** Waits until {@code take} yields requests, or the queue is closed and empty. */
         void await(List<? extends Request> next, LongUnaryOperator take) {
             while (waiting > 0 || !isClosed) {
                 long now = clock.nanos();
@@ -109,7 +109,7 @@ final class DeviceQueue {
             try {
                 changed.awaitNanos(nanos);
             } catch (InterruptedException e) {
-                // Nobody interrupts these threads; who did would have them ask at once.
+                // These threads are never interrupted. If one is, it just polls again.
             }
         }
 
@@ -131,7 +131,7 @@ final class DeviceQueue {
         this.writes = new Kind("writes of " + name, pendingMax, bytesMax);
     }
 
-    /** False if no more reads are taken; the caller has to answer then. */
+    /** Queues a read. Returns false if the queue is closed; the caller must then complete it. */
     boolean offer(PendingRead read) {
         lock.lock();
         try {
@@ -145,7 +145,7 @@ final class DeviceQueue {
         }
     }
 
-    /** Likewise. */
+    /** Queues a write. Returns false if the queue is closed. */
     boolean offer(PendingWrite write) {
         lock.lock();
         try {
@@ -165,7 +165,7 @@ final class DeviceQueue {
      * Only the last can be one that is not {@link PendingRead#isBatched}. Empty when the device is
      * closed.
      *
-     * @param batch what it gave last, which has been read; then the next
+     * @param batch the previous, completed batch on entry; the next one on return
      */
     void nextReads(List<List<PendingRead>> batch, int countMax) {
         lock.lock();
@@ -215,10 +215,10 @@ final class DeviceQueue {
     }
 
     /**
-     * Waits for writes that go to the disk together; what it gave last has been written. None when
-     * the device is closed.
+     * Completes the previous commit's writes and waits for the next. Returns none once the device
+     * is closed.
      *
-     * @param next is empty
+     * @param next must be empty
      */
     void nextWrites(List<PendingWrite> next) {
         lock.lock();
@@ -251,7 +251,7 @@ final class DeviceQueue {
         }
     }
 
-    /** Bytes of writes that wait. */
+    /** Returns the bytes of queued writes. */
     long writeBytes() {
         lock.lock();
         try {
@@ -261,12 +261,12 @@ final class DeviceQueue {
         }
     }
 
-    /** No more writes are taken in; those in it are still handed out. */
+    /** Rejects further writes. Queued ones are still dispatched. */
     void closeWrites() {
         close(writes);
     }
 
-    /** Likewise for reads. */
+    /** Rejects further reads. Queued ones are still dispatched. */
     void closeReads() {
         close(reads);
     }

@@ -14,12 +14,12 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
 /**
- * Gives back the pages of groups that were dropped. The index forgets a group at once; which pages
- * it named is read afterwards, from the index as it was before. Should the process end meanwhile,
- * nothing is left to do: at the next start whatever the index does not name is free.
+ * Frees the pages of dropped groups. A group is deleted from the index immediately, and its pages
+ * are then read from a snapshot taken before. A crash meanwhile needs no recovery: at the next
+ * start, every page that the index does not reference is free.
  */
 final class DroppedGroups {
-    /** Pages are given back in parts of about so many. */
+    /** Pages are freed in batches of about this many. */
     private static final int PART = 4096;
 
     private record Dropped(PgId pg, Snapshot former) {}
@@ -32,7 +32,7 @@ final class DroppedGroups {
     private final Queue<Dropped> waiting = new ArrayDeque<>();
     private boolean isClosed;
 
-    /** Groups whose pages have not all been given back. */
+    /** The number of groups whose pages are not all freed yet. */
     private int left;
 
     DroppedGroups(
@@ -49,9 +49,9 @@ final class DroppedGroups {
     }
 
     /**
-     * A group was dropped, on stable storage.
+     * Queues a group whose drop is durable.
      *
-     * @param former the index just before; given away
+     * @param former a snapshot from just before the drop, which this class releases
      */
     synchronized void add(PgId pg, Snapshot former) {
         waiting.add(new Dropped(pg, former));
@@ -63,10 +63,10 @@ final class DroppedGroups {
     }
 
     private synchronized void onSwept() {
-        left -= isClosed ? 0 : 1; // it may have been broken off
+        left -= isClosed ? 0 : 1; // the sweep may have been interrupted
     }
 
-    /** Whether all pages have been given back. */
+    /** Whether all dropped pages have been freed. */
     synchronized boolean isSwept() {
         return left == 0;
     }
@@ -75,7 +75,7 @@ final class DroppedGroups {
         return isClosed;
     }
 
-    /** Gives back the pages of all that were dropped until now. */
+    /** Frees the pages of all groups dropped so far. */
     void sweep() throws RocksDBException {
         for (Dropped next = next(); next != null; next = next()) {
             try {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Why a device is closed for good; the first reason stays. */
+/** A device's permanent failure. The first reason is kept. */
 final class Failure {
     private static final Logger LOG = LoggerFactory.getLogger(Failure.class);
 

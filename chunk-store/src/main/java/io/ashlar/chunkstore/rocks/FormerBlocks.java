@@ -24,43 +24,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves blocks of devices that were written before payloads had a file of their own to where new
- * ones go, below hosts' requests. A piece at a time is read here, so that it is in memory; then the
- * write thread moves what is still there, in a commit that also says how far this has come. So
- * whoever ends a process, or takes its power, has it go on from there.
+ * Migrates blocks from the old layout, in RocksDB, to the payload file, at lower priority than host
+ * I/O. This thread reads one piece at a time into the cache. The write thread then moves the blocks
+ * that are still there, in a commit that also records the progress, so the migration resumes after
+ * a crash.
  *
- * <p>Compressed blocks stay where they are, but the index names them from then on. When all is done
- * the device has another version, and nobody looks for blocks any more that the index does not
- * name.
+ * <p>Compressed blocks stay in RocksDB, but are added to the index. On completion the device's
+ * version is raised, and unindexed blocks are no longer looked for.
  */
 final class FormerBlocks {
     private static final Logger LOG = LoggerFactory.getLogger(FormerBlocks.class);
 
-    /** Of a piece: 256 KiB, which takes the write thread about a millisecond. */
+    /** The size of a piece: 256 KiB, which takes the write thread about a millisecond. */
     private static final int PIECE_UNITS = 4;
 
     private static final byte[] KEY = "former".getBytes(StandardCharsets.US_ASCII);
     private static final String WHAT = "progress of moving blocks";
 
-    /** After a piece while anybody else uses the disk. */
+    /** The pause after a piece while the disk has other I/O. */
     private static final long BUSY_NANOS = 50_000_000L;
 
-    /** Between two looks whether there is room again. */
+    /** The poll interval while waiting for free space. */
     private static final long ROOM_NANOS = 1_000_000_000L;
 
     /**
-     * How far it has come.
+     * The migration's progress.
      *
      * <pre>
-     * seen    8   blocks until now
-     * total   8   blocks that there were at the begin, about
-     * next   36   key of the block to go on with
+     * seen    8   blocks migrated so far
+     * total   8   estimated number of blocks at the start
+     * next   36   key of the next block
      * </pre>
      */
     record Progress(long seen, long total, byte[] next) {
         private static final int NUMBERS_BYTES = 2 * Long.BYTES;
 
-        /** What is left, about. */
+        /** Estimates the remaining bytes. */
         long bytesLeft() {
             return Math.max(1, total - seen) * Sizes.BLOCK_BYTES;
         }
@@ -84,9 +83,9 @@ final class FormerBlocks {
     }
 
     /**
-     * What the write thread is to move.
+     * A piece for the write thread to migrate.
      *
-     * @param after how far it has come then
+     * @param after the progress after this piece
      */
     record Piece(List<BlockIndex.Key> units, Progress after) implements PendingWrite.Maintenance {
         @Override
@@ -105,7 +104,7 @@ final class FormerBlocks {
     }
 
     interface End {
-        /** Notes on stable storage that there is nothing left to do. */
+        /** Durably records that the migration is complete. */
         void run() throws IOException;
     }
 
@@ -155,13 +154,13 @@ final class FormerBlocks {
         return new Progress(0, total, new byte[Keys.BLOCK_BYTES]);
     }
 
-    /** The write thread's: the commit that moves a piece says so. */
+    /** Adds the progress to a piece's commit. Called on the write thread. */
     static void note(Batch batch, ColumnFamilyHandle family, Progress after)
             throws RocksDBException {
         batch.put(family, KEY, Seal.close(KEY, after.encode()));
     }
 
-    /** What is left to move, about; any thread. */
+    /** Estimates the remaining bytes. Thread-safe. */
     long bytesLeft() {
         Progress now = progress;
         return now == null ? 0 : now.bytesLeft();
@@ -173,7 +172,7 @@ final class FormerBlocks {
             PgId last = null;
             while (now != null && !isClosed() && !failure.isSet()) {
                 if (gauge.isScarce()) {
-                    // What was moved is there twice until RocksDB has compacted.
+                    // Migrated blocks use space twice until RocksDB has compacted.
                     if (last != null) {
                         roomMaker.request(last);
                     }
@@ -209,14 +208,14 @@ final class FormerBlocks {
         }
     }
 
-    /** Those that went to the disk, whosever they were. */
+    /** Returns the total number of requests so far, from all sources. */
     private long requests() {
         QueueActivity reads = queue.reads();
         QueueActivity writes = queue.writes();
         return reads.requests() + reads.waiting() + writes.requests() + writes.waiting();
     }
 
-    /** Finds the next blocks, and reads them into memory. */
+    /** Finds the next blocks, and reads them into the cache. */
     private Optional<Piece> next(Progress from) throws RocksDBException {
         Optional<byte[]> key = packed.firstFrom(from.next);
         if (key.isEmpty()) {
@@ -240,16 +239,16 @@ final class FormerBlocks {
         return Optional.of(new Piece(units, after));
     }
 
-    /** False if there is no room for it, or the device is closed or failed. */
+    /** Returns false if there is no space, or the device is closed or has failed. */
     private boolean write(Piece piece, boolean cached) {
         CompletableFuture<WriteResult> result = new CompletableFuture<>();
         return queue.offer(PendingWrite.of(piece, cached, result::complete))
                 && result.join() instanceof WriteResult.Durable;
     }
 
-    /** False if there is no space for it yet. */
+    /** Returns false if there is no space yet. */
     private boolean finish(Progress from, @Nullable PgId last) throws IOException {
-        // The last pieces are on stable storage before the device says that there are none left.
+        // The last pieces must be durable before the identity says that none remain.
         if (!write(new Piece(List.of(), from), false)) {
             return false;
         }
@@ -278,7 +277,7 @@ final class FormerBlocks {
                 left = closed.awaitNanos(left);
             }
         } catch (InterruptedException e) {
-            isClosed = true; // nobody interrupts this thread but to end it
+            isClosed = true; // this thread is only interrupted to stop it
         } finally {
             lock.unlock();
         }
@@ -293,7 +292,7 @@ final class FormerBlocks {
         }
     }
 
-    /** Before the write thread ends. */
+    /** Must be called before the write thread stops. */
     void close() {
         lock.lock();
         try {

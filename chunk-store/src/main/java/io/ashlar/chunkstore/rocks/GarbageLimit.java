@@ -7,20 +7,22 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Has RocksDB move no more data out of old blob files than there is room for. A blob file is
- * deleted when nothing in it lives any more; until all that lives in the oldest ones has been moved
- * to new files, it is on the disk twice. On a full device that would take the last byte, and the
- * device would fail. So only as many files take part as a quarter of the free space can hold, and
- * all of the oldest quarter where there is plenty. Owned by one thread.
+ * Limits RocksDB's blob garbage collection to the free space. A blob file is deleted only once it
+ * has no live data, so relocated data uses space twice until then, which would exhaust a full
+ * device and fail it. Collection therefore covers only as many files as fit in a quarter of the
+ * free space, and at most the oldest quarter of all files. Owned by one thread.
  */
 final class GarbageLimit {
-    /** Of all blob files, by age. */
+    /** The largest share of the blob files, oldest first, that is collected. */
     private static final double SHARE_MAX = 0.25;
 
-    /** Of the free space: other devices may lie on the same disk, and logs need some, too. */
+    /**
+     * Collection may use {@code 1 / FREE_PART} of the free space, which other devices and logs may
+     * share.
+     */
     private static final int FREE_PART = 4;
 
-    /** More take part only when there is room for so many times as many, else it would flicker. */
+    /** The limit is raised only when this many times more files fit, to avoid flapping. */
     private static final double HESITATION = 1.5;
 
     private final RocksDB db;
@@ -28,12 +30,12 @@ final class GarbageLimit {
     private final long fileBytesMax;
     private final LongSupplier freeBytes;
 
-    /** As RocksDB has it; none when it opens. */
+    /** The age cutoff that RocksDB currently has; 0 after opening. */
     private double share;
 
     /**
-     * @param fileBytesMax the largest that a blob file gets
-     * @param freeBytes what RocksDB's files may still grow by
+     * @param fileBytesMax the maximum size of a blob file
+     * @param freeBytes the space by which RocksDB's files may still grow
      */
     GarbageLimit(RocksDB db, ColumnFamilyHandle family, long fileBytesMax, LongSupplier freeBytes) {
         this.db = db;
@@ -42,7 +44,7 @@ final class GarbageLimit {
         this.freeBytes = freeBytes;
     }
 
-    /** Sets what there is room for now. */
+    /** Adjusts the limit to the current free space. */
     void adjust() throws RocksDBException {
         long files = Math.max(1, db.getLongProperty(family, "rocksdb.num-blob-files"));
         long fitting = freeBytes.getAsLong() / fileBytesMax;
@@ -69,17 +71,17 @@ final class GarbageLimit {
                         .build());
     }
 
-    /** Whether any file may take part. */
+    /** Whether garbage collection is enabled. */
     boolean isOpen() {
         return share > 0;
     }
 
-    /** What all blob files take. */
+    /** Returns the total size of the blob files. */
     long blobBytes() throws RocksDBException {
         return db.getLongProperty(family, "rocksdb.total-blob-file-size");
     }
 
-    /** What is dead in files that something else keeps alive. */
+    /** Returns the garbage in blob files that still have live data. */
     long garbageBytes() throws RocksDBException {
         return db.getLongProperty(family, "rocksdb.live-blob-file-garbage-size");
     }

@@ -25,8 +25,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
 /**
- * Logs and state of the groups in RocksDB. The changing methods are the write thread's, the others
- * may be called by any thread. Every value ends with a CRC-32C of its key and of what is before it:
+ * Stores the groups' logs and state in RocksDB. Only the write thread may modify them; any thread
+ * may read. Every value ends with a CRC-32C of its key and the preceding bytes:
  *
  * <pre>
  * entry      version 1 = 1, kind 1, volume 8, layer 8, chunk index 8, first block 4, blocks 4, CRC 4
@@ -51,9 +51,9 @@ final class GroupRecords {
                     Keys.ENTRY_BYTES + ENTRY_BYTES + 1 + LogEntry.MARKS_MAX * CompareMark.BYTES);
 
     /**
-     * How far each log was trimmed by this process: the next range tombstone begins there. Had all
-     * of them begun at the log's start, RocksDB would have to cut n overlapping ones into pieces
-     * with up to n sequence numbers each.
+     * How far this process has truncated each log, which is where the next range tombstone starts.
+     * If all started at the beginning of the log, RocksDB would have to fragment n overlapping
+     * tombstones, with up to n sequence numbers each.
      */
     private final Map<PgId, Long> trimmedThrough = new HashMap<>();
 
@@ -133,7 +133,7 @@ final class GroupRecords {
         batch.deleteRange(stateFamily, Keys.group(pg), Keys.afterGroup(pg));
     }
 
-    /** The groups that have a log or state. */
+    /** Returns the groups that have a log or state. */
     Set<PgId> groups() throws RocksDBException {
         Set<PgId> groups = new HashSet<>();
         for (ColumnFamilyHandle family : List.of(logFamily, stateFamily)) {
@@ -204,7 +204,7 @@ final class GroupRecords {
         return new LogEntry(order.getLong(), sequence, kind, range, marks);
     }
 
-    /** What {@link #putSealed} sealed, or nothing. */
+    /** Reads a value written by {@link #putSealed}, or returns an empty array. */
     private byte[] opened(byte[] key) throws RocksDBException {
         byte[] value = db.get(stateFamily, readOptions, key);
         return value == null ? new byte[0] : Seal.open("state record", key, value);

@@ -51,7 +51,7 @@ final class IndexBacklog {
     }
 
     /**
-     * @param commit as {@link BlockIndex#show} numbered it
+     * @param commit the number from {@link BlockIndex#show}
      */
     void add(byte[] batch, long commit) throws RocksDBException {
         lock.lock();
@@ -70,7 +70,7 @@ final class IndexBacklog {
         }
     }
 
-    /** Returns when RocksDB has everything that was added before the call. */
+    /** Returns once RocksDB has everything that was added before the call. */
     void apply() throws RocksDBException {
         if (bytes.get() == 0) {
             return;
@@ -121,7 +121,7 @@ final class IndexBacklog {
         }
     }
 
-    /** False when closed. */
+    /** Returns false once closed. */
     private boolean awaitBatch() throws InterruptedException {
         lock.lock();
         try {
@@ -138,7 +138,7 @@ final class IndexBacklog {
         }
     }
 
-    /** Ends the thread. The next start replays the rest from the journal. */
+    /** Stops the thread. The next start replays the rest from the journal. */
     void close() {
         lock.lock();
         try {

@@ -7,14 +7,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.rocksdb.RocksDBException;
 
 /**
- * Keeps apart what the index gets and what it puts on stable storage. RocksDB must not have there
- * what a power cut may still undo: it would name payloads that are gone. So it writes its memtables
- * to files only when all that is in them was forced.
+ * Prevents RocksDB from flushing commits that are not fsynced. After a power loss, a flushed index
+ * would otherwise reference payloads that were lost.
  */
 final class IndexGate {
     private final PayloadStore payloads;
 
-    /** Held while a commit becomes visible and RocksDB gets it. */
+    /** Held while a commit is published and added to RocksDB. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final AtomicInteger forcing = new AtomicInteger();
@@ -31,7 +30,7 @@ final class IndexGate {
         lock.unlock();
     }
 
-    /** Whether every commit is to be forced before RocksDB gets it. */
+    /** Whether every commit must be fsynced before it is added to RocksDB. */
     boolean isForcing() {
         return forcing.get() > 0;
     }
@@ -40,11 +39,11 @@ final class IndexGate {
         void run() throws RocksDBException;
     }
 
-    /** Does something that has RocksDB write to files what it holds in memory. */
+    /** Runs an operation that may flush RocksDB's memtables. */
     void whileForced(Work work) throws RocksDBException, IOException {
         forcing.incrementAndGet();
         try {
-            lock.lock(); // who wrote a record before it could see this has it forced here
+            lock.lock(); // fsync the commits written before the write thread saw the flag
             try {
                 payloads.forceFile();
             } finally {

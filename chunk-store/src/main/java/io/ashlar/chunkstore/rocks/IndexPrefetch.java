@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the reader threads load the index entries that queued writes will change. The write thread
+ * Makes the reader threads load the index entries that queued writes will change. The write thread
  * would load them one by one. This is done only while such loads go to the disk: from RocksDB's
  * cache they cost less than waking a thread. Thread-safe.
  */
@@ -41,7 +41,7 @@ final class IndexPrefetch {
 
     private void start(PgId pg, BlockRange range) {
         if (!index.isCached(pg, range) && slots.tryAcquire()) {
-            // If the queue is closed, so is the device, and nobody needs the slot.
+            // If the queue is closed, so is the device, and the slot is no longer needed.
             queue.offer(PendingRead.alone(range.chunk().volume(), 0, _ -> load(pg, range)));
         }
     }

@@ -6,8 +6,8 @@ import io.ashlar.common.VolumeId;
 import java.nio.ByteBuffer;
 
 /**
- * Keys of all column families: big-endian, none of the numbers negative, so that RocksDB's order of
- * bytes is the order of {@link PgId}, {@link ChunkId} and block, or of sequence and epoch.
+ * The keys of all column families. Numbers are big-endian and non-negative, so that RocksDB's byte
+ * order is the order of {@link PgId}, {@link ChunkId} and block, or of sequence and epoch.
  *
  * <pre>
  * group   pool 4, index 4
@@ -46,7 +46,7 @@ public final class Keys {
         return putChunk(out, pg, chunk).putInt(block);
     }
 
-    /** Less than all keys of the pool's groups, and greater than those of pools before it. */
+    /** Returns a key below all of the pool's keys, and above those of earlier pools. */
     static byte[] pool(int pool) {
         return ByteBuffer.allocate(Integer.BYTES).putInt(pool).array();
     }
@@ -55,7 +55,7 @@ public final class Keys {
         return putGroup(ByteBuffer.allocate(GROUP_BYTES), pg).array();
     }
 
-    /** The least key that is greater than all of the group's. */
+    /** Returns the lowest key above all of the group's keys. */
     public static byte[] afterGroup(PgId pg) {
         return ByteBuffer.allocate(GROUP_BYTES)
                 .putInt(pg.pool())
@@ -67,7 +67,7 @@ public final class Keys {
         return putBlock(ByteBuffer.allocate(BLOCK_BYTES), pg, chunk, block).array();
     }
 
-    /** Greater than all keys of the chunk and less than the next chunk's. */
+    /** Returns a key above all of the chunk's keys, and below the next chunk's. */
     public static byte[] afterChunk(PgId pg, ChunkId chunk) {
         return block(pg, chunk, -1);
     }
@@ -79,7 +79,7 @@ public final class Keys {
                 .array();
     }
 
-    /** Greater than all entries with the sequence and less than the next one's. */
+    /** Returns a key above all entries with this sequence number, and below the next one's. */
     public static byte[] afterEntries(PgId pg, long sequence) {
         return entry(pg, sequence, -1);
     }
@@ -106,7 +106,7 @@ public final class Keys {
                 && java.util.Arrays.equals(key, 0, GROUP_BYTES, group, 0, GROUP_BYTES);
     }
 
-    /** The group of any key; the caller made sure that the key is long enough. */
+    /** Returns the group of any key, which must be long enough. */
     public static PgId groupOf(byte[] key) {
         ByteBuffer in = ByteBuffer.wrap(key);
         return new PgId(in.getInt(), in.getInt());

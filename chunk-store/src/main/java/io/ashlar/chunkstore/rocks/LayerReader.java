@@ -20,10 +20,7 @@ import java.util.NavigableMap;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 
-/**
- * Reads what several layers show together. Safe for use by any reader thread, each with a scratch
- * of its own.
- */
+/** Reads through several layers. Used by the reader threads, each with its own scratch. */
 final class LayerReader {
     private static final int ATTEMPTS_MAX = 8;
 
@@ -39,8 +36,8 @@ final class LayerReader {
 
     /**
      * Starts {@link io.ashlar.chunkstore.ChunkDevice#readLayers}; the callback is as for {@link
-     * ChunkReader#read}. What a map names may be trimmed before it is read; then the map does not
-     * name it any more, and the read is repeated.
+     * ChunkReader#read}. A block may be trimmed between the bitmap lookup and the read, in which
+     * case the read is retried.
      */
     void read(
             ChunkReader.Scratch scratch,
@@ -76,7 +73,8 @@ final class LayerReader {
             List<BlockRange> parts = List.of();
             try {
                 if (attempts++ == ATTEMPTS_MAX) {
-                    throw new IllegalStateException("blocks are missing that layers' maps name");
+                    throw new IllegalStateException(
+                            "blocks listed in a layer's bitmap are missing");
                 }
                 parts = find(pg, layers, range);
             } catch (RocksDBException | RuntimeException | Error e) {

@@ -8,8 +8,8 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
 /**
- * LZ4's block format, by the functions that RocksDB's native library has in it. {@link
- * NativeLibrary} loads that, and sees that they are there, before anything here is used.
+ * LZ4 block compression, using the functions in RocksDB's native library. {@link NativeLibrary}
+ * loads it and checks for them first.
  */
 @SuppressWarnings("restricted") // calls into a library that is loaded anyway
 final class Lz4 {
@@ -18,19 +18,22 @@ final class Lz4 {
 
     private Lz4() {}
 
-    /** Made when the first block is compressed or read: most nodes never need them. */
+    /** Initialized on first use, since most nodes never need them. */
     private static final class Functions {
         static final MethodHandle COMPRESS = function(COMPRESS_NAME);
         static final MethodHandle DECOMPRESS = function(DECOMPRESS_NAME);
     }
 
-    /** Whether the functions are there. */
+    /** Whether the libraries export both functions. */
     static boolean isIn(SymbolLookup libraries) {
         return libraries.find(COMPRESS_NAME).isPresent()
                 && libraries.find(DECOMPRESS_NAME).isPresent();
     }
 
-    /** Both: {@code int f(const char *from, char *to, int fromBytes, int toBytesMax)}. */
+    /**
+     * Both have the signature {@code int f(const char *from, char *to, int fromBytes, int
+     * toBytesMax)}.
+     */
     private static MethodHandle function(String name) {
         return Linker.nativeLinker()
                 .downcallHandle(
@@ -41,18 +44,19 @@ final class Lz4 {
                                 ValueLayout.ADDRESS,
                                 ValueLayout.JAVA_INT,
                                 ValueLayout.JAVA_INT),
-                        // Arrays are given as they are; a few microseconds, so no collector waits.
+                        // Passes heap arrays directly. A call takes microseconds, so it does not
+                        // delay the GC.
                         Linker.Option.critical(true));
     }
 
-    /** Tells how many bytes it wrote; 0 if there would be more than fit. */
+    /** Returns the compressed size, or 0 if it does not fit. */
     static int compress(MemorySegment from, MemorySegment to) {
         return call(Functions.COMPRESS, from, to);
     }
 
     /**
-     * Tells how many bytes it wrote; less than 0 if that is not how compressed data looks, or if
-     * there would be more than fit. Whatever it is given, it stays within both.
+     * Returns the decompressed size, or a negative value if the input is malformed or does not fit.
+     * Never accesses memory outside the two segments.
      */
     static int decompress(MemorySegment from, MemorySegment to) {
         return call(Functions.DECOMPRESS, from, to);

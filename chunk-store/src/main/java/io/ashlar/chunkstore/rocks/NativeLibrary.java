@@ -105,7 +105,8 @@ final class NativeLibrary {
                 }
             }
         }
-        // Of a fixed name, so that killed starts do not pile up; renamed, so never loaded in part.
+        // Use a fixed name, so that killed starts leave no growing garbage, and rename, so that a
+        // partial file is never loaded.
         Path part = directory.resolve(UNPACKED_NAME + ".part");
         try (InputStream wanted = resource()) {
             Files.copy(wanted, part, StandardCopyOption.REPLACE_EXISTING);

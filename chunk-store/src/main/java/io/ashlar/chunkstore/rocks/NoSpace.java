@@ -25,7 +25,7 @@ public final class NoSpace {
 
     /** See {@link io.ashlar.chunkstore.RocksChunkDevice#mayOpenAgainAfter}. */
     public static boolean isIndexFailure(String reason) {
-        // Older versions gave the second text for every failed flush, whatever its cause.
+        // Older versions reported the second text for every failed flush, whatever its cause.
         return reason.contains("org.rocksdb.RocksDBException")
                 && (isReportedIn(reason)
                         || reason.contains("a background error, as the file LOG says"));

@@ -5,24 +5,26 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
 /**
- * Has RocksDB delete its files in small parts. A file system that tells its disk at once what is
- * free ({@code discard}) does so for all of a deleted file in one go, and every fsync waits for
- * that (ADR 2).
+ * Makes RocksDB delete files in small steps. A file system mounted with {@code discard} discards a
+ * whole deleted file at once, which stalls every fsync (ADR 2).
  *
- * <p>A file has another name before it is cut, and journals keep that order: after a power cut no
- * log is found that was cut. Where room is scarce files go whole and at once. Safe for use by any
- * thread.
+ * <p>A file is renamed before it is truncated, and file system journals keep that order, so no
+ * truncated log is found after a power loss. When space is low, files are deleted whole and
+ * immediately. Thread-safe.
  */
 final class PacedDeletion implements AutoCloseable {
     private static final long PART_BYTES = 4L << 20;
 
-    /** While little comes in; else as fast as files are written, so that nothing piles up. */
+    /**
+     * The minimum deletion rate. Above it, the rate follows the write rate, so that no backlog
+     * grows.
+     */
     private static final long BYTES_PER_SECOND_MIN = 64L << 20;
 
     /**
-     * How many times what the files take may wait, before files go whole. None is reached: just
-     * after a compaction the files are small beside what it left, and {@link #adjust} looks at the
-     * room.
+     * The ratio of trash to live files above which RocksDB deletes immediately. Deliberately
+     * unreachable: the ratio is high just after a compaction, and {@link #adjust} checks the free
+     * space instead.
      */
     private static final double WAITING_MAX = 1e6;
 
@@ -39,9 +41,9 @@ final class PacedDeletion implements AutoCloseable {
     }
 
     /**
-     * To be called whenever the room was measured.
+     * Adjusts the rate. Called after each measurement of free space.
      *
-     * @param writtenPerSecond bytes of files that may be written in a second
+     * @param writtenPerSecond the current limit on file writes
      */
     void adjust(boolean isScarce, long writtenPerSecond) {
         files.setDeleteRateBytesPerSecond(

@@ -5,31 +5,32 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.RateLimiterMode;
 
 /**
- * Has RocksDB write its table and blob files evenly. A disk puts all that it was given on stable
- * storage before an fsync is answered; so a memtable that is written in one go holds up whoever
- * writes meanwhile (ADR 2).
+ * Rate-limits RocksDB's writes of table and blob files. An fsync flushes the disk's whole cache, so
+ * writing a memtable in one burst would stall concurrent commits (ADR 2).
  *
- * <p>The pace is a multiple of what comes in: memory never fills because of it, and what compaction
- * writes fits in. While the device is opened, and where room is scarce, there is none. Safe for use
- * by any thread.
+ * <p>The rate is a multiple of the ingest rate, so memtables never pile up and compactions fit too.
+ * There is no limit while the device is opening or space is low. Thread-safe.
  */
 final class PacedWriting implements AutoCloseable {
-    /** Of files, for each byte that comes in: it is written once, and moved a few times. */
+    /** File bytes allowed per ingested byte: each is written once, and compacted a few times. */
     private static final int FILE_BYTES_PER_BYTE = 4;
 
     private static final long BYTES_PER_SECOND_MIN = 32L << 20;
 
-    /** More than any device takes. */
+    /** Effectively unlimited. */
     private static final long BYTES_PER_SECOND_MAX = 64L << 30;
 
     private static final long REFILL_MICROS = 5_000;
 
-    /** How much flushes are preferred to compactions: the latter get one turn in so many. */
+    /** Flushes have priority; compactions get one turn in this many. */
     private static final int FAIRNESS = 10;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
 
-    /** After each second the pace falls by this part: files are written after it has come in. */
+    /**
+     * The rate decays by {@code 1 / FALL_PART} each second, since files are written after the data
+     * arrives.
+     */
     private static final int FALL_PART = 8;
 
     private final Clock clock;
@@ -55,7 +56,7 @@ final class PacedWriting implements AutoCloseable {
         return limiter;
     }
 
-    /** So much more has come in. */
+    /** Accounts for ingested bytes. */
     synchronized void onWritten(long bytes) {
         long now = clock.nanos();
         long next = bytesPerSecond;
@@ -68,13 +69,16 @@ final class PacedWriting implements AutoCloseable {
         set(Math.max(next, FILE_BYTES_PER_BYTE * bytesOfThisSecond));
     }
 
-    /** To be called when the device is open, and whenever the room was measured. */
+    /**
+     * Enables or disables the limit. Called once the device is open, and after each measurement of
+     * free space.
+     */
     synchronized void adjust(boolean isScarce) {
         isOff = isScarce;
         set(bytesPerSecond);
     }
 
-    /** The pace that what comes in asks for, whatever the room. */
+    /** Returns the rate derived from the ingest rate, even if the limit is disabled. */
     synchronized long bytesPerSecond() {
         return bytesPerSecond;
     }

@@ -18,9 +18,9 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /**
- * Blocks whose contents lie in RocksDB's blob files, one value for each: those that were made
- * smaller (ADR 0021), and all of devices that were written before payloads had a file of their own.
- * The latter are in no {@link Unit} until something near them is written.
+ * Blocks that are stored in RocksDB's blob files, one value each: compressed blocks (ADR 21), and
+ * all blocks in the old layout. The latter are in no {@link Unit} until a neighbouring block is
+ * written.
  */
 final class PackedBlocks {
     private final RocksDB db;
@@ -29,16 +29,16 @@ final class PackedBlocks {
     private final ReadOptions readOptions;
     private final BlockKeys keys;
 
-    /** Whether there may be blocks that no unit names: none come later. */
+    /** Whether unindexed blocks may exist. No new ones are ever created. */
     private volatile boolean hasUnnamed;
 
-    /** The write thread's. */
+    /** Owned by the write thread. */
     private final BlockRecord record = new BlockRecord();
 
     /**
-     * The handles stay the caller's.
+     * The caller keeps ownership of the handles.
      *
-     * @param mayHaveFormer whether the device may have blocks that no unit names
+     * @param mayHaveFormer whether the device may have unindexed blocks
      */
     PackedBlocks(
             RocksDB db, ColumnFamilyHandle family, ReadOptions readOptions, boolean mayHaveFormer)
@@ -51,7 +51,7 @@ final class PackedBlocks {
         this.hasUnnamed = mayHaveFormer && keys.firstFrom(new byte[Keys.BLOCK_BYTES]).isPresent();
     }
 
-    /** A reader's records, one for each block of a MultiGet, made when first needed. */
+    /** A reader's buffers, one per block of a MultiGet, allocated on first use. */
     static final class Scratch {
         private final List<BlockRecord> records = new ArrayList<>();
 
@@ -63,9 +63,9 @@ final class PackedBlocks {
         }
     }
 
-    // ---- the write thread's
+    // ---- write thread
 
-    /** Adds a block to the batch if it gets smaller; false if that is not worth it. */
+    /** Adds a compressed block to the batch. Returns false if it does not compress well enough. */
     boolean put(
             Batch batch, PgId pg, ChunkId chunk, int block, byte[] data, int offset, int checksum)
             throws RocksDBException {
@@ -83,14 +83,14 @@ final class PackedBlocks {
     }
 
     /**
-     * A block that is not compressed.
+     * An uncompressed block.
      *
-     * @param data empty if it needs none
-     * @param place what the index says then
+     * @param data empty for a lost or zero block
+     * @param place its index value if it has no data
      */
     record Plain(int number, byte[] data, int place, int checksum) {}
 
-    /** Of 16 blocks those that are intact, or lost, and not compressed. */
+    /** Returns a unit's uncompressed blocks that are intact or marked as lost. */
     List<Plain> plain(PgId pg, ChunkId chunk, int first) {
         List<Plain> plain = new ArrayList<>();
         readUnit(
@@ -118,20 +118,20 @@ final class PackedBlocks {
 
                     @Override
                     public void damaged(int block, String reason) {
-                        // it stays where it is, for whoever mends it
+                        // left in place until it is repaired
                     }
                 });
         return plain;
     }
 
-    /** Removes all that the group has. */
+    /** Deletes all of a group's blocks. */
     void drop(Batch batch, PgId pg) throws RocksDBException {
         batch.deleteRange(family, Keys.group(pg), Keys.afterGroup(pg));
     }
 
-    // ---- any thread's
+    // ---- any thread
 
-    /** What there is of 16 blocks that no unit names. */
+    /** Builds a unit from the unindexed blocks in its range. */
     Unit unnamed(PgId pg, ChunkId chunk, int first) throws RocksDBException {
         if (!hasUnnamed) {
             return Unit.EMPTY;
@@ -155,7 +155,7 @@ final class PackedBlocks {
         return unit.done();
     }
 
-    /** How many of 16 blocks there are; they are in memory then. */
+    /** Counts a unit's stored blocks, which also loads them into the cache. */
     int count(PgId pg, ChunkId chunk, int first) {
         int[] count = {0};
         readUnit(
@@ -182,14 +182,14 @@ final class PackedBlocks {
         read(new Scratch(), readOptions, pg, chunk, blocks, found);
     }
 
-    /** Takes what was read, one block after the other. */
+    /** Receives the blocks that were read, one at a time. */
     interface Found {
         void block(int block, BlockRecord found, int valueBytes);
 
         void damaged(int block, String reason);
     }
 
-    /** Contents as of one instant. */
+    /** A snapshot of the blocks. */
     final class View implements AutoCloseable {
         private final Snapshot snapshot = db.getSnapshot();
         private final ReadOptions options = new ReadOptions(readOptions).setSnapshot(snapshot);
@@ -206,7 +206,8 @@ final class PackedBlocks {
     }
 
     /**
-     * At most {@link Sizes#PAYLOAD_BYTES_MAX} of blocks. Never throws for what lies on the disk.
+     * Reads at most {@link Sizes#PAYLOAD_BYTES_MAX} of blocks. Never throws because of disk
+     * contents.
      */
     private void read(
             Scratch scratch,
@@ -243,17 +244,17 @@ final class PackedBlocks {
         }
     }
 
-    /** The first chunk or group that has any block that no unit names, by its key. */
+    /** Returns the first key from the given one that may belong to an unindexed block. */
     Optional<byte[]> firstUnnamed(byte[] from) throws RocksDBException {
         return hasUnnamed ? keys.firstFrom(from) : Optional.empty();
     }
 
-    /** The first block from a key on, by its own. */
+    /** Returns the first block key from the given one. */
     Optional<byte[]> firstFrom(byte[] from) throws RocksDBException {
         return keys.firstFrom(from);
     }
 
-    /** Units name all blocks. */
+    /** Records that all blocks are indexed. */
     void onAllNamed() {
         hasUnnamed = false;
     }

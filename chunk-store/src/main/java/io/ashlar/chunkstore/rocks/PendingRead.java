@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits for a reader thread.
+ * A request queued for a reader thread.
  *
- * @param range blocks of one layer, if it asks for their contents and nothing else
- * @param bytes that its answer takes
- * @param isBatched whether its task only queues page reads, so that others can be queued beside it
- * @param task reads, and answers the caller whatever happens
- * @param answer tells the caller what was read together with others; only with a {@code range}
+ * @param range set if it is a plain read of one layer, which may be merged
+ * @param bytes the size of its result
+ * @param isBatched whether its task only queues page reads, so that it can be batched with others
+ * @param task performs the read, and always completes the request
+ * @param answer completes a request that was merged with others; used only with a {@code range}
  */
 record PendingRead(
         @Nullable VolumeId volume,
@@ -31,7 +31,7 @@ record PendingRead(
         void run(ChunkReader.Scratch scratch);
     }
 
-    /** Where a result goes. */
+    /** The recipient of a result. */
     record Answer(Executor executor, Consumer<ReadResult> done) {
         static final Answer NONE = new Answer(Runnable::run, _ -> {});
 
@@ -40,12 +40,12 @@ record PendingRead(
         }
     }
 
-    /** One that goes alone. */
+    /** Creates a request that runs alone. */
     static PendingRead alone(@Nullable VolumeId volume, int bytes, Task task) {
         return new PendingRead(volume, null, null, bytes, false, task, Answer.NONE);
     }
 
-    /** One that is batched with others, but not merged with adjacent ones. */
+    /** Creates a request that is batched with others, but not merged with adjacent ones. */
     static PendingRead batched(VolumeId volume, int bytes, Task task) {
         return new PendingRead(volume, null, null, bytes, true, task, Answer.NONE);
     }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * A batch on its way to the disk.
+ * A queued write batch.
  *
- * @param bytes about what it adds to the disk
- * @param blocks that it has contents for
- * @param frees it adds no contents: such batches are accepted on a full device
- * @param maintenance if it is that; then there are no ops
- * @param cached whether it may be told to be done before it is on stable storage
+ * @param bytes an estimate of the disk space that it adds
+ * @param blocks the number of blocks with data
+ * @param frees whether it adds no data, so that a full device accepts it
+ * @param maintenance set for a maintenance write, which has no ops
+ * @param cached whether it may complete before it is durable
  */
 record PendingWrite(
         List<StoreOp> ops,
@@ -37,43 +37,46 @@ record PendingWrite(
         Executor executor,
         Consumer<WriteResult> done)
         implements Request {
-    /** Moves blocks within the device, in a commit of its own. */
+    /** Moves blocks within the device, in a dedicated commit. */
     interface Maintenance {
-        /** The most that it writes. */
+        /** Returns the most blocks that it writes. */
         int blocks();
 
-        /** On the write thread. */
+        /** Runs on the write thread. */
         void addTo(Batch batch, ChunkWriter chunks, RocksStore store)
                 throws RocksDBException, IOException;
     }
 
-    /** Has the write thread look at what others have done. */
+    /** An empty write, which only wakes the write thread. */
     static final PendingWrite NOTHING =
             new PendingWrite(List.of(), 0, 0, true, null, true, Runnable::run, _ -> {});
 
     /** The limit of {@link StoreOp.PutState}. */
     static final int STATE_BYTES_MAX = 16 << 20;
 
-    /** Of contents and state in one batch; a few full chunks. */
+    /** The maximum data and state in one batch: a few full chunks. */
     static final int BATCH_BYTES_MAX = 64 << 20;
 
-    /** A trim of so many blocks gives back enough for a compaction to be worth it: 1 MiB. */
+    /** A trim of this many blocks (1 MiB) frees enough to justify a compaction. */
     private static final int MUCH_BLOCKS = 256;
 
-    /** What an op takes besides contents. */
+    /** An op's size, excluding data. */
     private static final int OP_BYTES = 128;
 
-    /** The most that a block adds to a journal record: its page, its former page or record. */
+    /**
+     * The most that a block adds to a journal record: its new page, and its previous page or
+     * record.
+     */
     private static final int BLOCK_RECORD_BYTES = 64;
 
-    /** The most that a chunk's cover takes in a batch. */
+    /** The maximum size of a chunk's layer bitmap in a batch. */
     private static final int COVER_BYTES = OP_BYTES + ChunkReader.BLOCKS_MAX / Byte.SIZE;
 
     /**
-     * Checks the ops, and the data against its checksums: what was damaged on its way here must not
-     * be written.
+     * Validates the ops, and verifies the data against its checksums, so that data corrupted in
+     * transit is never written.
      *
-     * @throws IllegalArgumentException if anything is wrong with them
+     * @throws IllegalArgumentException if they are invalid
      */
     static PendingWrite of(
             List<StoreOp> ops, boolean cached, Executor executor, Consumer<WriteResult> done) {
@@ -197,7 +200,7 @@ record PendingWrite(
                     return copy.range().chunk().volume();
                 }
                 default -> {
-                    // the group's own
+                    // not specific to a volume
                 }
             }
         }
@@ -214,7 +217,7 @@ record PendingWrite(
         return null;
     }
 
-    /** An upper bound of what it adds to a journal record, apart from compressed blocks. */
+    /** Returns an upper bound on its size in a journal record, excluding compressed blocks. */
     long indexBytesMax() {
         long total = maintenance == null ? 0 : OP_BYTES + indexBytesMax(blocks);
         for (StoreOp op : ops) {
@@ -245,12 +248,12 @@ record PendingWrite(
         return OP_BYTES + (long) entry.marks().size() * CompareMark.BYTES;
     }
 
-    /** Whether it drops the group; then it does nothing else. */
+    /** Whether it drops the group, in which case it has no other op. */
     boolean drops() {
         return !ops.isEmpty() && ops.getFirst() instanceof StoreOp.DropGroup;
     }
 
-    /** Whether nothing else is to be in its commit. */
+    /** Whether it needs a dedicated commit. */
     boolean isAlone() {
         return maintenance != null || drops();
     }

@@ -9,12 +9,12 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
 /**
- * How many blocks there are of each pool. Thread-safe.
+ * Counts the stored blocks of each pool. Thread-safe.
  *
  * <p>The counts are stored in two places: with the page map at each checkpoint and clean stop, and
  * in the index batch of each commit that changes them, so that journal replay restores them. Both
  * use one encoding: pairs of pool 4 and count 8, where the pool -1 carries a revision that rises
- * with each change. A start takes the higher revision.
+ * with each change. Startup uses the higher revision.
  */
 final class PoolSizes {
     private static final int ENTRY_BYTES = Integer.BYTES + Long.BYTES;
@@ -51,7 +51,9 @@ final class PoolSizes {
         }
     }
 
-    /** For the start, after replay: takes the newer of the page map's counts and the index's. */
+    /**
+     * Restores the newer of the page map's counts and the index's. Called at startup, after replay.
+     */
     synchronized void restore(byte[] ofPageMap, RocksStore store) throws RocksDBException {
         Map<Integer, Long> noted = decode(ofPageMap);
         Map<Integer, Long> indexed = read(store);
@@ -61,7 +63,10 @@ final class PoolSizes {
         revision = restored == null ? 0 : restored;
     }
 
-    /** For the start, after replay, if the blocks are counted anew: these counts are the newest. */
+    /**
+     * Marks the current counts as the newest. Called at startup, after replay, if the blocks are
+     * recounted.
+     */
     synchronized void supersede(RocksStore store) throws RocksDBException {
         revisionInIndex = read(store).getOrDefault(REVISION, 0L);
         revision = revisionInIndex + 1;

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that read from a device. Each takes a batch of requests, and has all their extents at
- * the disk at the same time ({@link PageReader}).
+ * A device's reader threads. Each takes a batch of requests, and submits all their extents
+ * concurrently ({@link PageReader}).
  */
 final class ReadThreads {
     private static final Logger LOG = LoggerFactory.getLogger(ReadThreads.class);
 
-    /** Requests that a thread takes at a time, with io_uring. */
+    /** The most requests per batch, with io_uring. */
     private static final int BATCH_MAX = 64;
 
-    /** Without io_uring only threads give a queue depth, so there are more of them. */
+    /** Without io_uring, the queue depth is the number of threads, so there are more of them. */
     private static final int BLOCKING_THREADS_FACTOR = 4;
 
     private final DeviceQueue queue;
@@ -82,7 +82,9 @@ final class ReadThreads {
         answer(scratch.pages::drain);
     }
 
-    /** One read for adjacent requests, or one for each if any block is bad. */
+    /**
+     * Merges adjacent requests into one read, and falls back to separate reads if any block is bad.
+     */
     private void start(ChunkReader.Scratch scratch, List<PendingRead> reads) {
         if (reads.size() == 1) {
             reads.getFirst().task().run(scratch);
@@ -108,19 +110,19 @@ final class ReadThreads {
                 });
     }
 
-    /** Runs what ends with a callback. */
+    /** Runs a task that invokes callbacks. */
     private void answer(Runnable task) {
         try {
             task.run();
         } catch (RejectedExecutionException e) {
-            LOG.debug("nobody is left to hear the result of a read");
+            LOG.debug("the executor of a read's callback has shut down");
         } catch (RuntimeException | Error e) {
-            // Of an executor that runs callbacks on this thread, which others wait for.
+            // From a direct executor. This thread must survive, since others wait for it.
             failure.set("a callback failed: " + e, e);
         }
     }
 
-    /** Completes what was submitted and ends the threads. */
+    /** Completes the submitted reads, and stops the threads. */
     void close() {
         queue.closeReads();
         threads.forEach(ReadThreads::joinUninterruptibly);
@@ -130,7 +132,9 @@ final class ReadThreads {
         return threads.contains(thread);
     }
 
-    /** Closing must not go on to free native memory while a thread may still use it. */
+    /**
+     * Waits for a thread despite interrupts, since native memory must not be freed while it runs.
+     */
     static void joinUninterruptibly(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {

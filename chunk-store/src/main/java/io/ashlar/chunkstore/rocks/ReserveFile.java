@@ -6,8 +6,8 @@ import java.io.IOException;
 
 /**
  * The part of a device's reserve that is held in a {@link PreallocatedFile}. It is truncated when
- * RocksDB needs space to open or to flush on a full file system, and grows back when there is room.
- * One thread changes it; any may ask for its size.
+ * RocksDB needs space to open or to flush on a full file system, and grows back when space is free.
+ * One thread modifies it; any thread may read its size.
  */
 final class ReserveFile {
     static final String FILE = "reserve";
@@ -27,7 +27,7 @@ final class ReserveFile {
     private final long target;
     private final long keptForOpen;
 
-    /** What the file had of that when this start began. */
+    /** How much of that the file had at startup. */
     private final long foundForOpen;
 
     ReserveFile(DeviceConfig config) throws IOException {
@@ -42,8 +42,8 @@ final class ReserveFile {
     }
 
     /**
-     * Grows towards its full size as far as space is plentiful. What this start has used of the
-     * part for starts is taken back from any free space, so that restarts do not use it up.
+     * Grows the file towards its full size while space is plentiful. The part for opening that this
+     * start used is reclaimed from any free space, so that restarts do not exhaust it.
      */
     void refill(SpaceGauge gauge) throws IOException {
         long takenBack = Math.min(foundForOpen, bytes() + gauge.space().fileSystem().freeBytes());

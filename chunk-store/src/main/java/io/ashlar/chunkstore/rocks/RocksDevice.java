@@ -52,25 +52,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An open device. Only its own threads touch native objects, and they have ended before those are
- * freed; so no call, whenever it comes, can reach freed memory.
+ * An open device. Only its own threads use native objects, and they stop before those are freed, so
+ * no call can reach freed memory.
  */
 public final class RocksDevice implements ChunkDevice {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDevice.class);
 
-    /** This part of the heap may hold places of blocks. */
+    /** The index cache may use {@code 1 / INDEX_PART} of the heap. */
     private static final int INDEX_PART = 32;
 
-    /** What a unit takes there, with its key. */
+    /** The heap size of a cached unit, with its key. */
     private static final int UNIT_BYTES = 400;
 
     private static final int UNITS_MIN = 4096;
     private static final int UNITS_MAX = 1 << 20;
 
-    /** So long a read waits for a commit at most, on a disk that turns. */
+    /** On an HDD, the longest that a read waits for a commit. */
     private static final long READ_HELD_NANOS_MAX = 100_000_000;
 
-    /** So long a commit waits for reads at most. */
+    /** On an HDD, the longest that a commit waits for reads. */
     private static final long WRITE_HELD_NANOS_MAX = 20_000_000;
 
     private final Path directory;
@@ -86,7 +86,7 @@ public final class RocksDevice implements ChunkDevice {
     private final SpaceGauge gauge;
     private final Failure failure;
 
-    /** Groups whose log lacks an entry that somebody still counts on. */
+    /** Groups of which a log entry was rejected, and which have not been reloaded since. */
     private final Set<PgId> withGap = ConcurrentHashMap.newKeySet();
 
     private final DeviceQueue queue;
@@ -140,7 +140,7 @@ public final class RocksDevice implements ChunkDevice {
             markTaken(db, places, readOptions);
         }
         payloads.onMarked(sizes.encode());
-        gauge.refresh(); // what is free for payloads is known only now
+        gauge.refresh(); // the free payload pages are known only now
         reserve.refill(gauge);
         gauge.refresh();
         PackedBlocks packed =
@@ -252,9 +252,9 @@ public final class RocksDevice implements ChunkDevice {
                             TurningDisk.isUnder(config.directory(), file, written, config.clock());
                 };
         LOG.info(
-                "requests of {} go to the disk {}",
+                "I/O scheduler of {}: {}",
                 config.directory(),
-                isReadsFirst ? "by deadlines, reads before writes" : "as they come");
+                isReadsFirst ? "deadline, reads before writes" : "FIFO");
         return isReadsFirst;
     }
 
@@ -284,7 +284,7 @@ public final class RocksDevice implements ChunkDevice {
         return Math.clamp(bytes / UNIT_BYTES, UNITS_MIN, UNITS_MAX);
     }
 
-    /** Reads the whole index: pages that it does not name are free. */
+    /** Scans the whole index to mark the pages in use. */
     private void markTaken(RocksDB db, ColumnFamilyHandle places, ReadOptions options)
             throws RocksDBException, IOException {
         try (RocksIterator units = db.newIterator(places, options)) {
@@ -426,7 +426,7 @@ public final class RocksDevice implements ChunkDevice {
         return blocking(() -> {
             GroupContents contents = records.load(pg);
             if (!payloads.isAllForced()) {
-                payloads.force(); // the caller takes what it loads as durable
+                payloads.force(); // the caller treats what it loads as durable
             }
             return contents;
         });
@@ -436,7 +436,7 @@ public final class RocksDevice implements ChunkDevice {
         T run() throws RocksDBException, IOException;
     }
 
-    /** On a reader thread, so that {@link #close} cannot free what it uses. */
+    /** Runs a lookup on a reader thread, so that {@link #close} cannot free what it uses. */
     private <T> T blocking(Lookup<T> lookup) {
         CompletableFuture<T> result = new CompletableFuture<>();
         boolean taken =
@@ -489,7 +489,7 @@ public final class RocksDevice implements ChunkDevice {
         }
     }
 
-    /** False if the device is closed. */
+    /** Returns false if the device is closed. */
     private boolean submit(@Nullable VolumeId volume, int bytes, PendingRead.Task task) {
         return queue.offer(PendingRead.alone(volume, bytes, task));
     }
@@ -647,7 +647,7 @@ public final class RocksDevice implements ChunkDevice {
         try {
             gauge.refresh();
         } catch (IOException | RuntimeException e) {
-            failure.set("asking for the free space failed: " + e, e);
+            failure.set("measuring the free space failed: " + e, e);
         } finally {
             isRefreshing.set(false);
         }

@@ -36,19 +36,19 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * An open RocksDB with our column families, and every native object that belongs to it. Nothing of
- * it may be used while or after {@link #close} runs: that would crash the process.
+ * An open RocksDB with its column families, and the owner of all its native objects. Using it
+ * during or after {@link #close} would crash the process.
  */
 public final class RocksStore implements AutoCloseable {
-    /** What a system call says whose disk does not work. */
+    /** The message of EIO. */
     static final String IO_ERROR = "Input/output error";
 
-    /** More than the journal ever holds: {@link Checkpoints} says when memtables become files. */
+    /** Larger than the journal, so that only {@link Checkpoints} triggers flushes. */
     private static final long MEMTABLE_BYTES = 2L << 30;
 
     /**
-     * Of memtables and level-0 files: RocksDB must not block writes when they pile up on a full
-     * file system, since deletions have to go on. The journal's size bounds the memtables.
+     * The limit on memtables and level-0 files. RocksDB must not block writes when they pile up on
+     * a full file system, since deletions must continue. The journal's size bounds the memtables.
      */
     private static final int NO_WRITE_STOP = 1 << 20;
 
@@ -61,8 +61,8 @@ public final class RocksStore implements AutoCloseable {
     private static final long MANIFEST_STEP_BYTES_MIN = 16L << 10;
 
     /**
-     * Values from here on lie in blob files, and are not copied about by compaction (ADR 0002): all
-     * that have data, however small it was compressed.
+     * Values of at least this size go to blob files, which compaction does not rewrite (ADR 2).
+     * That includes every value with data, however well compressed.
      */
     private static final long BLOB_BYTES_MIN = BlockRecord.HEADER_BYTES + 1;
 
@@ -70,10 +70,10 @@ public final class RocksStore implements AutoCloseable {
 
     private static final long BLOB_FILE_BYTES_MIN = 1L << 20;
 
-    /** Of each database: one that writes memtables to files, and some that compact. */
+    /** Background jobs per database: one flush, and the rest compactions. */
     private static final int JOBS_MAX = 4;
 
-    /** Databases that this process has opened. */
+    /** The number of databases that this process has opened. */
     private static final AtomicInteger OPENED = new AtomicInteger();
 
     private final Deque<AutoCloseable> natives = new ArrayDeque<>();
@@ -86,14 +86,15 @@ public final class RocksStore implements AutoCloseable {
     private final PacedWriting writing;
     private final BackgroundErrors errors;
 
-    /** Of the flushes that lacked space, so many have been made up for. */
+    /** How many of the flushes that lacked space have since been repeated successfully. */
     private long flushesRepeated;
 
     /**
-     * Opens what is there, or with {@code create} makes it. What it was given last may be missing.
+     * Opens a database, or creates it. Its latest updates may be missing.
      *
-     * @param former how to replay the log of a version that had one; empty if this one wrote it
-     * @throws RocksDBException as RocksDB says it; see {@link #explained}
+     * @param former how to replay the WAL of an older format version; empty for the current one,
+     *     which has none
+     * @throws RocksDBException see {@link #explained}
      */
     RocksStore(
             DeviceConfig config, Path directory, boolean create, Optional<WALRecoveryMode> former)
@@ -125,7 +126,7 @@ public final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** All databases share RocksDB's threads; a disk that hangs is to hold up none but its own. */
+    /** Grows RocksDB's shared thread pools, so that a hung disk blocks only its own database. */
     private static void growPools(int databases) {
         Env.getDefault().incBackgroundThreadsIfNeeded(databases, Priority.HIGH);
         Env.getDefault().incBackgroundThreadsIfNeeded((JOBS_MAX - 1) * databases, Priority.LOW);
@@ -155,7 +156,7 @@ public final class RocksStore implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setManifestPreallocationSize(manifestStepBytes(config))
                 .setWalRecoveryMode(former.orElse(WALRecoveryMode.PointInTimeRecovery))
-                // An error is for good: what the kernel dropped after a failed fsync is gone.
+                // Errors are permanent: the kernel drops the dirty pages after a failed fsync.
                 .setMaxBgErrorResumeCount(0)
                 .setSstFileManager(deletion.files())
                 .setRateLimiter(writing.limiter())
@@ -179,7 +180,7 @@ public final class RocksStore implements AutoCloseable {
 
     /** Refuses a database that lacks a table file, or has one of the wrong size. */
     private void checkTableFiles() throws RocksDBException {
-        db.disableFileDeletions(); // a compaction may have begun already
+        db.disableFileDeletions(); // a compaction may already have started
         try {
             for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
                 File file = new File(table.path(), table.fileName());
@@ -194,7 +195,9 @@ public final class RocksStore implements AutoCloseable {
         }
     }
 
-    /** The largest blob file: of some there is always room for a second copy. */
+    /**
+     * Returns the maximum blob file size, small enough that the reserve holds copies of several.
+     */
     static long blobFileBytes(DeviceConfig config) {
         return Math.clamp(config.reserveBytes() / 8, BLOB_FILE_BYTES_MIN, BLOB_FILE_BYTES_MAX);
     }
@@ -205,7 +208,7 @@ public final class RocksStore implements AutoCloseable {
                 .setMinBlobSize(BLOB_BYTES_MIN)
                 .setBlobFileSize(blobFileBytes(config))
                 .setBlobCompressionType(CompressionType.NO_COMPRESSION)
-                // Until it is known for how much there is room: see GarbageLimit.
+                // Enabled once the free space is known: see GarbageLimit.
                 .setEnableBlobGarbageCollection(false)
                 .setBlobGarbageCollectionForceThreshold(0.5);
     }
@@ -216,7 +219,8 @@ public final class RocksStore implements AutoCloseable {
                         .setBlockCache(cache)
                         .setBlockSize(8 * 1024)
                         .setFilterPolicy(own(new BloomFilter(10)))
-                        // In small parts: those of a large device do not fit into the cache.
+                        // Partitioned, since a large device's index and filters do not fit in the
+                        // cache.
                         .setIndexType(IndexType.kTwoLevelIndexSearch)
                         .setPartitionFilters(true)
                         .setMetadataBlockSize(4096)
@@ -236,7 +240,7 @@ public final class RocksStore implements AutoCloseable {
         return db;
     }
 
-    /** What concerns the device as a whole. */
+    /** Returns the column family for device-wide records. */
     ColumnFamilyHandle defaultFamily() {
         return families.get(0);
     }
@@ -269,28 +273,28 @@ public final class RocksStore implements AutoCloseable {
         return readOptions;
     }
 
-    /** Takes the batch in; the journal has it already. */
+    /** Writes a batch without a WAL. */
     void write(Batch batch) throws RocksDBException {
         db.write(unlogged, batch.rocksBatch());
         writing.onWritten(batch.bytes());
     }
 
-    /** Takes in what {@link Batch#contents} gave. */
+    /** Writes a batch serialized by {@link Batch#contents}. */
     void apply(byte[] batch) throws RocksDBException {
         try (WriteBatch again = new WriteBatch(batch)) {
             db.write(unlogged, again);
         }
     }
 
-    /** Has all that is in memory now written to files. */
+    /** Starts flushing all memtables. */
     void beginFlush() throws RocksDBException {
         db.flush(begun, families);
     }
 
     /**
-     * Whether that is done.
+     * Whether the flush has completed.
      *
-     * @throws RocksDBException if it never will be
+     * @throws RocksDBException if it has failed permanently
      */
     boolean isFlushed() throws RocksDBException {
         errors.check();
@@ -299,7 +303,7 @@ public final class RocksStore implements AutoCloseable {
 
     /**
      * Whether a flush has failed for lack of space, and none has succeeded since. RocksDB keeps the
-     * memtables and goes on with reads and writes; {@link #beginFlush} tries again.
+     * memtables and continues to serve reads and writes; {@link #beginFlush} tries again.
      *
      * @throws RocksDBException if a flush or compaction has failed for another reason
      */
@@ -316,7 +320,7 @@ public final class RocksStore implements AutoCloseable {
     }
 
     /**
-     * Lets compactions start only while their table files fit into so many bytes. RocksDB's space
+     * Lets compactions start only while their table files fit in {@code freeBytes}. RocksDB's space
      * limit would fail flushes, too, so that limit stays out of reach and the headroom that only
      * compactions must leave is set instead.
      */
@@ -331,19 +335,19 @@ public final class RocksStore implements AutoCloseable {
         db.cancelAllBackgroundWork(false);
     }
 
-    /** Puts all that is in memory into files, and waits for it. */
+    /** Flushes all memtables, and waits for completion. */
     void flush() throws RocksDBException {
         try (FlushOptions options = new FlushOptions()) {
             db.flush(options, families);
         }
     }
 
-    /** What table and blob files take on the disk. */
+    /** Returns the size of the table and blob files. */
     long fileBytes() {
         return property("rocksdb.total-sst-files-size") + property("rocksdb.total-blob-file-size");
     }
 
-    /** What is in memtables: about what the logs take, and what will become files. */
+    /** Returns the size of the memtables, which approximates the space that a flush needs. */
     long memtableBytes() {
         return property("rocksdb.size-all-mem-tables");
     }
@@ -352,11 +356,11 @@ public final class RocksStore implements AutoCloseable {
         try {
             return db.getAggregatedLongProperty(name);
         } catch (RocksDBException e) {
-            throw new IllegalStateException("RocksDB does not tell " + name, e);
+            throw new IllegalStateException("cannot read RocksDB property " + name, e);
         }
     }
 
-    /** What failed to open, for an operator. */
+    /** Converts a failure to open into a message for an operator. */
     public static DeviceException explained(Path directory, RocksDBException e) {
         String said = String.valueOf(e.getMessage());
         Status status = e.getStatus();
@@ -418,7 +422,9 @@ public final class RocksStore implements AutoCloseable {
                 e);
     }
 
-    /** In the order opposite to making: handles, database, then what they refer to. */
+    /**
+     * Closes in reverse order of creation: handles, database, then the objects that they refer to.
+     */
     @Override
     public void close() {
         while (!natives.isEmpty()) {

@@ -19,30 +19,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that turns deletions of {@link PackedBlocks} into free space. RocksDB drops deleted
- * data when later writes make it compact; on a full device there are none, and it would stay full
- * whatever is deleted. Deletions come in crowds, so it waits a moment and serves all of a group's
- * at once. Each time costs a flush of what is in memory, and hosts feel that: while there is plenty
- * of room it waits until no deletion has come for a while, since one group after the other is
- * dropped when a node is emptied.
+ * The thread that compacts RocksDB to turn deletions of {@link PackedBlocks} into free space.
+ * RocksDB compacts only in response to writes, so a full device would stay full whatever is
+ * deleted. Deletions come in bursts, and each compaction costs a flush that hosts notice. The
+ * thread therefore batches each group's requests and, while space is plentiful, waits until
+ * deletions have stopped, as when a drained node drops one group after another.
  *
- * <p>While writes are refused, or something was deleted and room is scarce, it also moves what
- * lives out of the oldest files, a few at a time ({@link GarbageLimit}), as long as that gives much
- * back.
+ * <p>While writes are rejected, or space is low after a deletion, it also relocates live data from
+ * the oldest blob files, a few at a time ({@link GarbageLimit}), for as long as that frees much
+ * space.
  */
 final class RoomMaker {
     private static final Logger LOG = LoggerFactory.getLogger(RoomMaker.class);
 
-    /** For so many ticks nothing must have been deleted where there is room. */
+    /** With plentiful space, compaction waits for this many ticks without a deletion. */
     private static final int CALM_TICKS = 10;
 
-    /** It waits no longer than this, whatever is deleted. */
+    /** The longest wait, even if deletions continue. */
     private static final int WAITING_TICKS_MAX = 60;
 
-    /** After it moved what lives and gained nothing, or found no room for that. */
+    /** The pause after a relocation that freed nothing, or had no space. */
     private static final int PAUSE_TICKS = 30;
 
-    /** While writes are taken it moves what lives only if so much of the files is dead. */
+    /**
+     * While the device is writable, live data is relocated only if {@code 1 / WORTH_PART} of the
+     * blob files is garbage.
+     */
     private static final int WORTH_PART = 10;
 
     private final long tickNanos;
@@ -62,21 +64,21 @@ final class RoomMaker {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** At most as many as the device has groups. */
+    /** Bounded by the number of groups on the device. */
     private final Set<PgId> pending = new LinkedHashSet<>();
 
     private final Thread thread;
     private long requests;
     private boolean closed;
 
-    // ---- the thread's own
+    // ---- owned by the thread
 
     private long requestsSeen;
     private int waitingTicks;
     private int calmTicks;
     private int pausedTicks;
 
-    /** Something was deleted, and perhaps not all of its room has come back. */
+    /** Whether a deletion's space may not have been fully reclaimed. */
     private boolean isOwed;
 
     RoomMaker(
@@ -101,7 +103,7 @@ final class RoomMaker {
                         .start(this::run);
     }
 
-    /** Compacts what the group has, soon. */
+    /** Schedules a compaction of the group. */
     void request(PgId pg) {
         lock.lock();
         try {
@@ -155,7 +157,7 @@ final class RoomMaker {
         }
     }
 
-    /** RocksDB flushes what is in memory of the range first. */
+    /** RocksDB first flushes the memtables that overlap the range. */
     private void compact(byte @Nullable [] from, byte @Nullable [] to, CompactRangeOptions how)
             throws RocksDBException, IOException {
         if (db.getLongProperty(family, "rocksdb.total-sst-files-size") > 0) {
@@ -174,7 +176,7 @@ final class RoomMaker {
         }
         long before = garbage.garbageBytes();
         boolean isWorthIt = before > (isShort ? 0 : garbage.blobBytes() / WORTH_PART);
-        pausedTicks = PAUSE_TICKS; // unless it succeeds and gains something
+        pausedTicks = PAUSE_TICKS; // unless it succeeds and frees space
         if (isWorthIt) {
             compact(null, null, moving);
         }
@@ -184,7 +186,7 @@ final class RoomMaker {
         }
     }
 
-    /** Whether something was deleted, and it is time to give its room back. */
+    /** Whether a compaction is requested and due. */
     private boolean isTime() {
         lock.lock();
         try {
@@ -205,7 +207,7 @@ final class RoomMaker {
                         || waitingTicks >= WAITING_TICKS_MAX);
     }
 
-    /** Tells whether to go on. */
+    /** Waits for the next tick. Returns false once closed. */
     private boolean awaitTick() {
         lock.lock();
         try {
@@ -215,7 +217,7 @@ final class RoomMaker {
             }
             return !closed;
         } catch (InterruptedException e) {
-            return false; // nobody interrupts this thread but to end it
+            return false; // this thread is only interrupted to stop it
         } finally {
             lock.unlock();
         }
@@ -241,7 +243,7 @@ final class RoomMaker {
         }
     }
 
-    /** Breaks a compaction off; the next start takes up what it left. */
+    /** Cancels a running compaction. The next start continues it. */
     void close() {
         lock.lock();
         try {

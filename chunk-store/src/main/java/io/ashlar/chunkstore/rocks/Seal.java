@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * How small records are kept: a version, the contents, and a CRC-32C of the key and of both, so
- * that a record that rots, or stands under another's key, is noticed.
+ * The envelope of small records: a version, the contents, and a CRC-32C of the key and both, which
+ * detects a corrupt or misplaced record.
  */
 final class Seal {
     static final byte VERSION = 1;
@@ -15,7 +15,7 @@ final class Seal {
 
     private Seal() {}
 
-    /** A value for the key. */
+    /** Wraps contents as the value for a key. */
     static byte[] close(byte[] key, byte[] contents) {
         byte[] value = new byte[1 + contents.length + CRC_BYTES];
         value[0] = VERSION;
@@ -26,9 +26,9 @@ final class Seal {
     }
 
     /**
-     * The contents of a value.
+     * Verifies a value, and returns its contents.
      *
-     * @throws WireFormatException if {@link #close} did not make it for this key
+     * @throws WireFormatException if {@link #close} did not produce it for this key
      */
     static byte[] open(String what, byte[] key, byte[] value) {
         check(what, key, value, VERSION);
@@ -36,9 +36,9 @@ final class Seal {
     }
 
     /**
-     * Checks a value that ends like the others.
+     * Verifies a value's checksum and version.
      *
-     * @param newest version that is known
+     * @param newest the newest supported version
      */
     static void check(String what, byte[] key, byte[] value, byte newest) {
         int body = value.length - CRC_BYTES;

@@ -20,17 +20,17 @@ import java.util.function.Supplier;
  *       reserve and the index's share stay free; otherwise they are stored uncompressed in pages.
  * </ul>
  *
- * <p>The device is writable while both budgets have room. Queries are cheap: the measurement is
- * repeated when it is old or much was written since. Thread-safe.
+ * <p>The device is writable while both budgets have free space. Queries are cheap: the measurement
+ * is repeated when it is old or much was written since. Thread-safe.
  */
 final class SpaceGauge implements PayloadStore.Room {
     /**
-     * The device reports that it is full this part of the reserve before it refuses writes, so that
-     * primaries stop first and what is on its way to a backup is still accepted.
+     * The device reports itself full {@code 1 / WARNING_PART} of the reserve before it rejects
+     * writes, so that primaries stop first and writes in flight to a backup still succeed.
      */
     private static final int WARNING_PART = 4;
 
-    /** Room is scarce when less than this part of the device is left. */
+    /** Space is low when less than {@code 1 / SCARCE_PART} of the device is free. */
     private static final int SCARCE_PART = 8;
 
     /** The index of a full, fragmented payload file takes about 1/350 of it. */
@@ -42,23 +42,23 @@ final class SpaceGauge implements PayloadStore.Room {
     private static final long SPARE_BYTES_MAX = 128L << 20;
 
     /**
-     * What the device's parts take, in bytes.
+     * The space used by the device's components, in bytes.
      *
      * @param indexFiles RocksDB's table and blob files
-     * @param memtables what RocksDB has yet to write to files
+     * @param memtables RocksDB's unflushed data
      * @param payloadFile the payload file, without its holes
-     * @param freePages what of that is free for new payloads
+     * @param freePages the free pages within it
      * @param reserveFile see {@link ReserveFile}
      */
     record Usage(
             long indexFiles, long memtables, long payloadFile, long freePages, long reserveFile) {}
 
     /**
-     * @param size of the file system, or the limit
-     * @param capacity what the device has or could get of that
-     * @param used what it has taken
-     * @param growth what the files may grow by, within the limit
-     * @param diskFree what the file system has left once the memtables are flushed
+     * @param size the size of the file system, or the configured limit
+     * @param capacity the part that the device uses or could get
+     * @param used the device's usage
+     * @param growth how much its files may grow, within the limit
+     * @param diskFree the file system's free space after flushing the memtables
      */
     private record Measured(
             long atNanos,
@@ -79,10 +79,10 @@ final class SpaceGauge implements PayloadStore.Room {
 
     private Measured measured;
 
-    /** Accepted since the measurement. */
+    /** Bytes accepted since the measurement. */
     private long acceptedSince;
 
-    /** Taken from the file system since the measurement, for pages and for compressed blocks. */
+    /** Bytes allocated since the measurement, for pages and for compressed blocks. */
     private long grownSince;
 
     private long compressedSince;
@@ -111,7 +111,7 @@ final class SpaceGauge implements PayloadStore.Room {
         // The file system may be shared with others and be the tighter limit.
         long belowLimit = capacityMax >= total ? Long.MAX_VALUE : capacityMax - files;
         long growth = Math.min(diskFree, belowLimit);
-        // What others take, or the file system keeps for root, is neither used nor available.
+        // Space used by others, or reserved for root, is neither used nor available.
         long used = Math.clamp(files - now.freePages, 0, size);
         long available = Math.min(diskFree + now.reserveFile, belowLimit) + now.freePages;
         long capacity = Math.clamp(used + available, used, size);
@@ -123,7 +123,7 @@ final class SpaceGauge implements PayloadStore.Room {
         return clock.nanos() - measured.atNanos > ageNanosMax || acceptedSince > reserve / 8;
     }
 
-    /** Measures again; for threads that may use RocksDB. */
+    /** Repeats the measurement. Only for threads that may use RocksDB. */
     void refresh() throws IOException {
         Measured now = measure();
         synchronized (this) {
@@ -134,14 +134,14 @@ final class SpaceGauge implements PayloadStore.Room {
         }
     }
 
-    /** While RocksDB cannot flush, the index has no room whatever the file system reports. */
+    /** While RocksDB cannot flush, the index counts as full, whatever the file system reports. */
     synchronized void setIndexStalled(boolean isStalled) {
         isIndexStalled = isStalled;
     }
 
     // ---- the payloads' budget
 
-    /** Whether the payload file may grow by so much, and if so counts it in. */
+    /** Reserves space for the payload file to grow. Returns false if there is none. */
     @Override
     public synchronized boolean isFor(long bytes) {
         if (isIndexStalled || bytes > growableBytes()) {
@@ -157,15 +157,15 @@ final class SpaceGauge implements PayloadStore.Room {
         return growableBytes() > (measured.usage.payloadFile + grownSince) / SCARCE_PART;
     }
 
-    /** What the payload file and the reserve file may still take from the file system. */
+    /** Returns how much the payload file and the reserve file may still grow. */
     synchronized long growableBytes() {
         return indexFreeBytes() - indexShare() - reserve / 2;
     }
 
     /**
-     * Free pages that the payload file keeps allocated. When another program fills the file system,
-     * they take the log entries that are in flight and those that reconcile a group after a
-     * restart.
+     * Returns the size of the free pages that the payload file keeps allocated. If another program
+     * fills the file system, they hold the in-flight log entries, and those that reconcile a group
+     * after a restart.
      */
     long spareBytes() {
         return Math.min(reserve / WARNING_PART, SPARE_BYTES_MAX);
@@ -173,12 +173,12 @@ final class SpaceGauge implements PayloadStore.Room {
 
     // ---- the index's budget
 
-    /** What RocksDB's files may still grow by. */
+    /** Returns how much RocksDB's files may still grow. */
     synchronized long indexFreeBytes() {
         return measured.growth - grownSince - compressedSince;
     }
 
-    /** Likewise, but regardless of the configured limit: for files that exist only briefly. */
+    /** Like {@link #indexFreeBytes}, but ignoring the configured limit, for short-lived files. */
     synchronized long diskFreeBytes() {
         return measured.diskFree - grownSince - compressedSince;
     }
@@ -187,7 +187,7 @@ final class SpaceGauge implements PayloadStore.Room {
         return (measured.usage.payloadFile + grownSince) / INDEX_PART;
     }
 
-    /** Whether RocksDB has room for so many bytes of compressed blocks. */
+    /** Whether RocksDB has space for this many bytes of compressed blocks. */
     synchronized boolean hasRoomForCompressed(long bytes) {
         return !isIndexStalled && indexFreeBytes() - bytes >= indexShare() + reserve;
     }
@@ -203,13 +203,13 @@ final class SpaceGauge implements PayloadStore.Room {
         return free() - bytes >= reserve + indexShare() && hasIndexRoom(reserve / 8);
     }
 
-    /** Counts in a write that was accepted. */
+    /** Accounts for an accepted write. */
     synchronized void onAccepted(long bytes, boolean isCompressed) {
         acceptedSince += bytes;
         compressedSince += isCompressed ? bytes : 0;
     }
 
-    /** Whether what was deleted should become free space soon. */
+    /** Whether space is low, so that deleted data should be reclaimed soon. */
     synchronized boolean isScarce() {
         return free() < Math.max(measured.size / SCARCE_PART, 2 * reserve)
                 || !hasRoomForCompressed(0);

@@ -11,15 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread that looks after a device's free space at each tick. It frees the pages of dropped
- * groups, returns empty regions to the file system, limits RocksDB to the space there is, and
- * retries a flush that failed for lack of space. It never waits for a flush or a compaction, which
- * may depend on the space that it frees.
+ * The thread that manages a device's free space at each tick. It frees the pages of dropped groups,
+ * returns empty regions to the file system, limits RocksDB to the available space, and retries a
+ * flush that failed for lack of space. It never waits for a flush or a compaction, which may depend
+ * on the space that it frees.
  */
 final class SpaceKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceKeeper.class);
 
-    /** While space is plentiful, free pages up to this part of the used ones stay allocated. */
+    /**
+     * While space is plentiful, free pages up to {@code 1 / KEPT_PART} of the used ones stay
+     * allocated.
+     */
     private static final int KEPT_PART = 4;
 
     /** A flush that is bound to fail takes all free space for a moment, so it is tried rarely. */
@@ -34,14 +37,14 @@ final class SpaceKeeper {
     private final IndexGate gate;
     private final DroppedGroups dropped;
 
-    /** Has the write thread go once through its loop. */
+    /** Wakes the write thread for one iteration. */
     private final Runnable nudge;
 
     private final Failure failure;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
 
-    // ---- the thread's own
+    // ---- owned by the thread
 
     private boolean wasStalled;
     private int ticksSinceRetry;
@@ -88,7 +91,7 @@ final class SpaceKeeper {
         try {
             return !closed.await(tickNanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            return false; // nobody interrupts this thread but to end it
+            return false; // this thread is only interrupted to stop it
         }
     }
 

@@ -11,19 +11,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Fsyncs commits and answers their callers, while the write thread makes the next commits. It is
- * used only while writes are queued: a lone commit is faster without the hand-over.
+ * Fsyncs commits and completes their writes, while the write thread prepares the next commits. It
+ * is used only while writes are queued: a lone commit is faster without the handoff.
  *
- * <p>While it is busy all results pass through it, so that they stay in order. Its methods are the
- * write thread's.
+ * <p>While it is busy, all results pass through it, so that they stay in order. Its methods are for
+ * the write thread.
  */
 final class SyncThread {
-    /** Beyond so much that waits for an fsync, writes stay in the device's queue. */
+    /** While more than this awaits an fsync, further writes stay in the device's queue. */
     private static final long BYTES_MAX = 8L << 20;
 
     private static final int COMMITS_MAX = 256;
 
-    /** The result of a write, and who gets it. */
+    /** A write's result and its recipient. */
     record Answer(Executor executor, Consumer<WriteResult> done, WriteResult result) {}
 
     private record Commit(List<Answer> answers, long bytes, boolean needsSync) {}
@@ -56,9 +56,9 @@ final class SyncThread {
     }
 
     /**
-     * Takes a commit whose record has been written. Waits while the disk is too far behind.
+     * Queues a commit whose record has been written. Blocks while the backlog is too large.
      *
-     * @param needsSync false if it only has to wait for the commits before it
+     * @param needsSync false if it only has to wait for earlier commits
      */
     void add(List<Answer> answers, long commitBytes, boolean needsSync) {
         lock.lock();
@@ -99,7 +99,7 @@ final class SyncThread {
         }
     }
 
-    /** Once the device has failed, that is the result of every write. */
+    /** Delivers results. Once the device has failed, every write fails. */
     static void deliver(List<Answer> answers, Callbacks callbacks, Failure failure) {
         for (Answer answer : answers) {
             WriteResult result = failure.isSet() ? failure.result() : answer.result;
@@ -107,7 +107,7 @@ final class SyncThread {
         }
     }
 
-    /** Empty when it is closed and has nothing left. */
+    /** Returns the next commits, or none once closed and drained. */
     private List<Commit> next(List<Commit> answered) {
         lock.lock();
         try {
@@ -125,12 +125,12 @@ final class SyncThread {
         }
     }
 
-    /** Any thread. */
+    /** Thread-safe. */
     boolean is(Thread other) {
         return thread.equals(other);
     }
 
-    /** Completes what it was given, and ends. */
+    /** Completes the queued commits, and stops. */
     void close() {
         lock.lock();
         try {

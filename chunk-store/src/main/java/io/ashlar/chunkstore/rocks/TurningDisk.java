@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Tells a disk that turns from others. The kernel knows what the disk says of itself, and virtual
- * ones and controllers often say that they turn; so the disk has to be slow, too.
+ * Detects an HDD. The kernel's rotational flag is not enough, since virtual disks and RAID
+ * controllers often set it, so the disk must also be slow.
  */
 final class TurningDisk {
-    /** Half a turn takes 4 ms, at 7200 in a minute; solid ones need a tenth of that. */
+    /** Half a rotation takes 4 ms at 7,200 rpm. An SSD read takes a tenth of that. */
     private static final long SLOW_NANOS = 2_000_000;
 
     private static final int LOOKS = 9;
@@ -22,9 +22,10 @@ final class TurningDisk {
     private TurningDisk() {}
 
     /**
-     * Reads a few pages of a file from the disk, if the kernel says that it turns.
+     * Whether the file is on an HDD. If the kernel says so, confirms it by timing a few direct
+     * reads.
      *
-     * @param pages so many pages at the begin of the file have been written
+     * @param pages the number of written pages at the start of the file
      */
     static boolean isUnder(Path path, DiskFile file, int pages, Clock clock) throws IOException {
         if (!saysThatItTurns(path)) {
@@ -35,7 +36,7 @@ final class TurningDisk {
                 ByteBuffer.allocateDirect(2 * PageFile.PAGE_BYTES)
                         .alignedSlice(PageFile.PAGE_BYTES);
         for (int i = 0; i < LOOKS; i++) {
-            int far = i % 2 == 0 ? i : LOOKS + i; // to and fro
+            int far = i % 2 == 0 ? i : LOOKS + i; // alternate between distant pages
             long begun = clock.nanos();
             if (!file.readFromDisk((long) pages * far / (2 * LOOKS), page.clear().limit(4096))) {
                 return false;
@@ -45,21 +46,24 @@ final class TurningDisk {
         return isSlow(nanos);
     }
 
-    /** Whether most of these reads waited for something that moves. */
+    /** Whether the median latency is that of an HDD. */
     static boolean isSlow(long[] nanos) {
         long[] sorted = nanos.clone();
         Arrays.sort(sorted);
         return sorted[sorted.length / 2] > SLOW_NANOS;
     }
 
-    /** False also where nobody knows, as on file systems that have no disk of their own. */
+    /**
+     * Reads the kernel's rotational flag. False if there is none, as for a file system without a
+     * block device.
+     */
     private static boolean saysThatItTurns(Path path) throws IOException {
         long device = ((Number) Files.getAttribute(path, "unix:dev")).longValue();
         long major = (device >>> 8 & 0xFFF) | (device >>> 32 & ~0xFFFL);
         long minor = (device & 0xFF) | (device >>> 12 & ~0xFFL);
         Path disk = Path.of("/sys/dev/block", major + ":" + minor);
         for (Path flag :
-                new Path[] {disk.resolve("queue"), disk.resolve("../queue")}) { // of a partition
+                new Path[] {disk.resolve("queue"), disk.resolve("../queue")}) { // for a partition
             Path file = flag.resolve("rotational");
             if (Files.isReadable(file)) {
                 return Files.readString(file).strip().equals("1");

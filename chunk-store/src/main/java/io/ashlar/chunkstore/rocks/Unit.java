@@ -7,34 +7,34 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What the index knows of 16 blocks that follow each other in a layer of a chunk: where the
- * contents of each are, and their checksum. One value in RocksDB, by the key of the first block:
+ * The index entry for 16 consecutive blocks of a chunk's layer: the location and checksum of each.
+ * It is one RocksDB value, keyed by the first block:
  *
  * <pre>
- * mask       2   bit i: block i has a place of its own here
- * places     4   for each of these: a page of the device's file, or one of the words below
+ * mask       2   bit i: block i has an explicit place
+ * places     4   for each of these: a page of the device's file, or one of the constants below
  * checksums  4   for each block whose place is a page, or {@link #PACKED}
  * </pre>
  *
- * <p>A block without a place of its own lies in the page behind that of the block before it, or is
- * what that one is, if it has no page; before the first block nothing is there.
+ * <p>A block without an explicit place is in the page after the previous block's or, if that block
+ * has no page, has the same place. The place before the first block is {@link #ABSENT}.
  */
 final class Unit {
     static final int BLOCKS = 16;
 
-    /** The layer does not have the block. */
+    /** The layer does not contain the block. */
     static final int ABSENT = 0;
 
-    /** The block is all zeros, and hides what lies below. */
+    /** The block is all zeros, and hides older layers. */
     static final int ZEROS = 1;
 
     /** No replica had the block intact when it was copied here. */
     static final int LOST = 2;
 
-    /** {@link PackedBlocks} has the contents. */
+    /** The contents are in {@link PackedBlocks}. */
     static final int PACKED = 3;
 
-    /** Nothing is there. */
+    /** A unit with no blocks. */
     static final Unit EMPTY = new Unit(new int[BLOCKS], new int[BLOCKS]);
 
     private final int[] places;
@@ -49,7 +49,7 @@ final class Unit {
         return places[block];
     }
 
-    /** Of the block's contents; {@link Blocks#ABSENT} if it is not there, or lost. */
+    /** Returns a block's checksum, or {@link Blocks#ABSENT} if it is absent or lost. */
     int checksum(int block) {
         return checksums[block];
     }
@@ -67,7 +67,7 @@ final class Unit {
         return true;
     }
 
-    /** In how many runs of adjacent pages its blocks are. */
+    /** Returns the number of runs of adjacent pages. */
     int extents() {
         int extents = 0;
         int next = ABSENT;
@@ -90,7 +90,7 @@ final class Unit {
         return false;
     }
 
-    /** A copy that can be changed, until it is shared. */
+    /** A mutable copy of a unit. */
     static final class Draft {
         private final int[] places;
         private final int[] checksums;
@@ -109,7 +109,7 @@ final class Unit {
             checksums[block] = checksum;
         }
 
-        /** The draft is not to be changed any more. */
+        /** Returns the unit. The draft must not be modified afterwards. */
         Unit done() {
             return new Unit(places, checksums);
         }

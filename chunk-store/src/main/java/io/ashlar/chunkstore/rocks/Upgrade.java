@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens devices that were written before payloads had a file of their own. What they hold stays
- * where it is ({@link PackedBlocks}) until it is written again, or {@link FormerBlocks} comes to
- * it; from here on all that is new goes to the file. The last step is the version in the device's
- * identity: who is interrupted before that begins anew, and has lost nothing.
+ * Upgrades a device from the layout with payloads in RocksDB by adding a payload file, to which all
+ * new writes go. Existing blocks stay in {@link PackedBlocks} until they are overwritten or {@link
+ * FormerBlocks} migrates them. The identity's version is raised last, so an interrupted upgrade
+ * restarts without loss.
  */
 final class Upgrade {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
@@ -29,13 +29,14 @@ final class Upgrade {
         Path database = directory.resolve(DeviceDirectory.DATABASE);
         WALRecoveryMode mode = WalCheck.recoveryMode(database, WalCheck.tag(device));
         try (RocksStore store = new RocksStore(config, database, false, Optional.of(mode))) {
-            store.flush(); // its log is not used any more
+            store.flush(); // its WAL is no longer used
         }
-        Files.deleteIfExists(directory.resolve(DeviceDirectory.BLOCKS)); // of an earlier try
+        Files.deleteIfExists(
+                directory.resolve(DeviceDirectory.BLOCKS)); // left by an interrupted attempt
         DeviceDirectory.makeBlocks(config, device);
         DeviceIdentity next = identity.withBlocksFile();
         next.write(directory);
-        LOG.info("device {} in {} has a file for payloads from here on", device, directory);
+        LOG.info("device {} in {} was upgraded to use a payload file", device, directory);
         return next;
     }
 }

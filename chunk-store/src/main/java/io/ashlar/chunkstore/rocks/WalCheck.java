@@ -20,28 +20,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a write-ahead log that a crash tore at its end from one that is damaged, before RocksDB
- * replays it. RocksDB cannot tell: a damaged length in the last 32 KiB looks to it like the end,
- * and drops what follows without a word; an append of many pages of which the first did not reach
- * the disk looks like damage.
+ * Distinguishes a RocksDB WAL with a torn tail from a corrupt one, before it is replayed. RocksDB
+ * cannot: it takes a corrupt length in the last 32 KiB for the end and silently drops the rest, and
+ * it reports a multi-page append whose first page was lost as corruption.
  *
- * <p>We can, since log files are not reused, and every record says whether all before it was
- * fsynced when it was written. If so, then what a crash tore is the last record, nothing begins
- * after it, and what is missing of it reads as zeros or lies beyond the end. What was only cached
- * ends with its first gap, whatever of it is there behind that; it goes, so that RocksDB does not
- * take it for what comes next.
+ * <p>This is possible because log files are not reused, and every record says whether all earlier
+ * ones were fsynced when it was written. If they were, only the last record can be torn: no record
+ * starts after it, and its missing part is zeros or beyond the end of the file. Unsynced records
+ * end at their first gap; anything after it is deleted, so that RocksDB does not replay it.
  *
- * <p>A log is a row of blocks of 32 KiB with fragments of records: CRC-32C, masked, of the rest 4,
- * length 2, type 1, data; little-endian. The data of a record begins with its sequence number 8 and
- * the count of its operations 4, each of which takes a number. A note follows: type 1, length 1,
- * magic 4, the device's tag 8, and the first number that was not fsynced before it, or -1, 8. By
- * the tag a record is told from what a host wrote that happens to be a log itself. Logs of older
- * versions have a note only where something was not fsynced, and no tag in it.
+ * <p>A log consists of 32 KiB blocks of record fragments, little-endian: masked CRC-32C of the rest
+ * 4, length 2, type 1, data. A record's data starts with its sequence number 8 and operation count
+ * 4; each operation uses one sequence number. A note follows: type 1, length 1, magic 4, the
+ * device's tag 8, and the first unsynced sequence number before it, or -1, 8. The tag distinguishes
+ * a record from host data that happens to be a log. Older logs have a note only after unsynced
+ * records, and without a tag.
  */
 final class WalCheck {
     private static final Logger LOG = LoggerFactory.getLogger(WalCheck.class);
 
-    /** Their numbers have six digits or more, so names have another order. */
+    /** Numbers have six or more digits, so names do not sort numerically. */
     private static final Pattern LOG_NAME = Pattern.compile("([0-9]{1,18})\\.log");
 
     private static final int BLOCK_BYTES = 32 * 1024;
@@ -63,23 +61,23 @@ final class WalCheck {
     private static final int NUMBERS_AT = NOTE_AT + 2 + 4;
     private static final int HEAD_BYTES = NOTE_AT + 2 + NOTE_BYTES;
 
-    /** All before the record is on stable storage. */
+    /** All earlier records were fsynced. */
     private static final long NONE = -1;
 
     /** Far more operations than one batch can have. */
     private static final long SEQUENCE_STEP_MAX = 1L << 32;
 
-    /** Read at a time; whole blocks. */
+    /** The read size; a multiple of the block size. */
     private static final int WINDOW_BYTES = 32 * BLOCK_BYTES;
 
-    /** More than any record takes: a group commit of one largest batch, with its framing. */
+    /** An upper bound on a record's size: a group commit of the largest batch, with its framing. */
     private static final int RECORD_BYTES_MAX =
             PendingWrite.BATCH_BYTES_MAX + PendingWrite.BATCH_BYTES_MAX / 4;
 
-    /** What those who wrote these logs forced at the latest. */
+    /** The most unsynced data that the writers of these logs allowed. */
     private static final int CACHED_BYTES_MAX = 16 << 20;
 
-    /** More than follows the first record that may be torn. */
+    /** An upper bound on the bytes after the first possibly torn record. */
     private static final int TAIL_BYTES_MAX = RECORD_BYTES_MAX + 2 * CACHED_BYTES_MAX;
 
     private final Path file;
@@ -87,23 +85,23 @@ final class WalCheck {
     private final long tag;
     private final long size;
 
-    /** What is looked at: the file from {@code windowStart}, which begins a block. */
+    /** The current window of the file, from {@code windowStart}, which is block-aligned. */
     private ByteBuffer log = ByteBuffer.allocate(WINDOW_BYTES).limit(0);
 
     private long windowStart;
     private long lastSequence = NONE;
 
-    /** How the first record begins, as far as it has been read. */
+    /** The head of the first record, as far as it has been read. */
     private final ByteBuffer first = newHead();
 
     private final ByteBuffer later = newHead();
 
-    /** How the newest record begins: one of the two. */
+    /** The head of the newest record: one of the two buffers above. */
     private ByteBuffer newest = first;
 
     private boolean isWhole = true;
 
-    /** What the first record of the file is numbered, if nothing is missing before it. */
+    /** The sequence number of the file's first record, if nothing is missing before it. */
     private final long expected;
 
     private WalCheck(Path file, FileChannel channel, long tag, long expected) throws IOException {
@@ -115,10 +113,10 @@ final class WalCheck {
     }
 
     /**
-     * How the logs in a database directory are to be replayed.
+     * Chooses the recovery mode for the logs in a database directory.
      *
-     * @param tag what the notes in them have
-     * @throws WireFormatException if one is damaged other than by a crash
+     * @param tag the device's tag
+     * @throws WireFormatException if a log is corrupt in a way that a crash cannot cause
      */
     static WALRecoveryMode recoveryMode(Path directory, long tag) throws IOException {
         List<Path> files;
@@ -139,7 +137,7 @@ final class WalCheck {
                 if (check.lastSequence < 0) {
                     continue;
                 }
-                // A start that a power cut broke off leaves a log that goes on after a torn one.
+                // A power loss during startup leaves a log that continues after a torn one.
                 boolean isGap = next == NONE ? isTornBefore : next != check.first.getLong(0);
                 if (isGap && check.cachedFrom(check.first) != NONE) {
                     drop(files.subList(files.indexOf(file), files.size()));
@@ -149,7 +147,7 @@ final class WalCheck {
                 next = check.nextSequence();
             }
         }
-        // Forced writes behind a torn log are not to go: the other mode refuses it.
+        // Fsynced writes after a torn log must not be dropped; the other mode fails instead.
         return isTorn && !isLost
                 ? WALRecoveryMode.PointInTimeRecovery
                 : WALRecoveryMode.TolerateCorruptedTailRecords;
@@ -159,24 +157,24 @@ final class WalCheck {
         return Long.parseLong(log.getFileName().toString().replace(".log", ""));
     }
 
-    /** The newest first, so that whoever is interrupted leaves no other gap. */
+    /** Deletes logs newest first, so that an interruption leaves no further gap. */
     private static void drop(List<Path> files) throws IOException {
         for (Path file : files.reversed()) {
-            LOG.warn("{} follows a gap that a power cut has left, and goes", file);
+            LOG.warn("{} follows a gap left by a power loss; deleting it", file);
             Files.delete(file);
         }
     }
 
-    /** What the notes of a device have; no other device has the same, and no host knows it. */
+    /** Returns a device's tag, which is unique to it and unknown to hosts. */
     static long tag(DeviceId device) {
         UUID id = device.value();
         return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
     }
 
     /**
-     * What each record begins its contents with.
+     * Encodes the note at the start of each record.
      *
-     * @param cachedFrom the first number that a power cut may have taken away before it, or -1
+     * @param cachedFrom the first earlier sequence number that was not fsynced, or -1
      */
     static byte[] mark(long tag, long cachedFrom) {
         return ByteBuffer.allocate(NOTE_BYTES)
@@ -198,7 +196,7 @@ final class WalCheck {
         return isNoted(head, NOTE_MAGIC, NOTE_BYTES) && head.getLong(NUMBERS_AT) == tag;
     }
 
-    /** The first number that a power cut may have taken away before the record, or NONE. */
+    /** Returns the first sequence number before the record that was not fsynced, or NONE. */
     private long cachedFrom(ByteBuffer head) {
         if (isTagged(head)) {
             return head.getLong(NUMBERS_AT + Long.BYTES);
@@ -206,7 +204,7 @@ final class WalCheck {
         return isNoted(head, UNTAGGED_MAGIC, UNTAGGED_BYTES) ? head.getLong(NUMBERS_AT) : NONE;
     }
 
-    /** The number of what is missing where the log ends. */
+    /** Returns the first missing sequence number at the end of the log. */
     private long nextSequence() {
         if (lastSequence < 0) {
             return expected;
@@ -283,20 +281,20 @@ final class WalCheck {
         }
     }
 
-    /** Takes what the fragment has of the beginning of its record. */
+    /** Appends a fragment's bytes to its record's head. */
     private void addTo(ByteBuffer begin, int at) {
         int bytes = Math.min(length(at), begin.remaining());
         begin.put(begin.position(), log, at + HEADER_BYTES, bytes);
         begin.position(begin.position() + bytes);
     }
 
-    /** Whether the log really ends here, and not well: it may also just be allocated zeros. */
+    /** Whether the log has a torn tail here, as opposed to preallocated zeros. */
     private boolean isTornFrom(long position) throws IOException {
         long block = position - position % BLOCK_BYTES;
         load(block, ByteBuffer.allocate((int) Math.min(size - block, TAIL_BYTES_MAX)));
         int bad = (int) (position - block);
         if (isZero(bad, log.limit()) && block + log.limit() == size) {
-            // RocksDB takes zeros for the end, but not where the rest of a record belongs.
+            // RocksDB treats zeros as the end, except in the middle of a record.
             return !isWhole;
         }
         int end = log.limit();
@@ -319,7 +317,7 @@ final class WalCheck {
         return true;
     }
 
-    /** Whether a record of ours begins here, newer than the last one that is whole. */
+    /** Whether a record of this device starts here that is newer than the last complete one. */
     private boolean isLaterRecord(int at) {
         if (log.get(at + 6) < FULL || log.get(at + 6) > LAST || !beginsRecord(at)) {
             return false;
@@ -339,7 +337,7 @@ final class WalCheck {
         return first.position() > 0 && !isTagged(first);
     }
 
-    /** How the record begins that begins here. */
+    /** Returns the head of the record that starts here. */
     private ByteBuffer head(int at) {
         ByteBuffer begin = newHead();
         addTo(begin, at);
@@ -351,8 +349,8 @@ final class WalCheck {
     }
 
     /**
-     * Whether the record that begins here was written while a power cut could have taken away what
-     * has this number.
+     * Whether the record that starts here was written while the given sequence number was not
+     * fsynced.
      */
     private boolean isCachedSince(int at, long missing) {
         long from = cachedFrom(head(at));

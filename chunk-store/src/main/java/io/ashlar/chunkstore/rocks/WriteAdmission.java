@@ -8,11 +8,11 @@ import java.util.function.IntPredicate;
 import org.rocksdb.RocksDBException;
 
 /**
- * Decides whether there is space for a write, before anything of it is done. Owned by the write
+ * Decides whether there is space for a write, before any of it is applied. Owned by the write
  * thread.
  *
  * <ul>
- *   <li>Writes without contents (trims, drops, log and state changes) need only room in the
+ *   <li>Writes without contents (trims, drops, log and state changes) need only space in the
  *       journal, which is preallocated. So deletions work on a full file system.
  *   <li>Log entries with contents also need pages. Primaries stop sending them when the device is
  *       not writable; what still arrives was in flight or reconciles a group, and refusing it would
@@ -24,15 +24,18 @@ final class WriteAdmission {
     enum Decision {
         ACCEPT,
         ACCEPT_COMPRESSED,
-        /** The journal has no room for it beside the writes that the commit has already. */
+        /** It does not fit in the journal together with the commit's earlier writes. */
         NEXT_COMMIT,
         REFUSE
     }
 
-    /** Writes with contents leave this part of the largest journal record's size to deletions. */
+    /**
+     * Writes with data leave {@code 1 / CONTENTS_HEADROOM_PART} of the maximum record size free for
+     * deletions.
+     */
     private static final int CONTENTS_HEADROOM_PART = 4;
 
-    /** Other writes leave this part to group drops, which free the most. */
+    /** Other writes leave {@code 1 / HEADROOM_PART} free for group drops, which free the most. */
     private static final int HEADROOM_PART = 32;
 
     private final PayloadStore payloads;
@@ -40,7 +43,7 @@ final class WriteAdmission {
     private final Checkpoints checkpoints;
     private final IntPredicate compressedPools;
 
-    /** Groups of which a log entry was refused: later ones are, too, so that no log has a gap. */
+    /** Groups of which a log entry was rejected. Later ones are too, so that no log has a gap. */
     private final Set<PgId> withGap;
 
     WriteAdmission(
@@ -59,7 +62,7 @@ final class WriteAdmission {
     /**
      * May wait for a checkpoint if the write is the first of its commit.
      *
-     * @param commitBytes what the index batch will hold of the commit's earlier writes
+     * @param commitBytes the index batch size of the commit's earlier writes
      */
     Decision decide(PendingWrite write, boolean isFirst, int commitBytes)
             throws RocksDBException, IOException {

@@ -15,18 +15,20 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /**
- * The one thread that writes to a device. What arrived while it waited for the disk becomes one
- * commit: payloads and a record in the device's file, and one flush for both. Then readers see it,
- * it joins the {@link IndexBacklog}, and the callbacks are handed to their executors, in order. A
- * commit of which all may be cached goes without the flush. While more writes are queued, the flush
- * and the callbacks are left to the {@link SyncThread}; readers may then see a commit before it is
- * durable.
+ * A device's only writer. Writes that arrived while it waited for the disk form one commit:
+ * payloads and a journal record, covered by one fsync. The commit is then published to readers and
+ * added to the {@link IndexBacklog}, and its callbacks are dispatched in order. The fsync is
+ * skipped if all of its writes may be cached. While more writes are queued, the fsync and the
+ * callbacks are left to the {@link SyncThread}; readers may then see a commit before it is durable.
  */
 final class WriteThread implements Runnable {
-    /** What a power cut may undo; then the next commit is forced, whatever it wants. */
+    /** The most unsynced data. Beyond it, the next commit is fsynced regardless. */
     private static final long CACHED_BYTES_MAX = 16L << 20;
 
-    /** A commit takes no further write when so much of what its record may take is full. */
+    /**
+     * A commit accepts no more writes once it has reached {@code 1 / RECORD_PART} of the maximum
+     * record size.
+     */
     private static final int RECORD_PART = 4;
 
     private final DeviceQueue queue;
@@ -51,7 +53,7 @@ final class WriteThread implements Runnable {
     private final List<WriteResult> results = new ArrayList<>();
     private long cachedBytes;
 
-    /** Whether the present commit's fsync is left to the {@link SyncThread}. */
+    /** Whether the current commit's fsync is left to the {@link SyncThread}. */
     private boolean isSyncDeferred;
 
     /**
@@ -134,7 +136,7 @@ final class WriteThread implements Runnable {
         }
     }
 
-    /** Writes as many of the first ones as belong in one commit; tells how many these are. */
+    /** Commits as many of the first writes as fit in one commit, and returns their number. */
     private int commit(Batch batch, List<PendingWrite> group) {
         results.clear();
         isSyncDeferred = false;
@@ -166,7 +168,7 @@ final class WriteThread implements Runnable {
                 return results.size();
             }
         } catch (RocksDBException | IOException | RuntimeException | Error e) {
-            // Whatever it was, what reached the disk is unknown now. Never tried again.
+            // The state on disk is now unknown, so the write is never retried.
             failure.set("writing failed: " + e, e);
         }
         return group.size();
@@ -222,7 +224,7 @@ final class WriteThread implements Runnable {
         } else if (!isCached || cachedBytes > CACHED_BYTES_MAX) {
             isSyncDeferred = overlaps && (syncThread.isBusy() || queue.writeBytes() > 0);
             if (isSyncDeferred) {
-                cachedBytes = 0; // later answers wait for this fsync
+                cachedBytes = 0; // later completions wait for this fsync
             } else {
                 force();
             }
@@ -234,7 +236,7 @@ final class WriteThread implements Runnable {
         cachedBytes = 0;
     }
 
-    /** Who stops in good order leaves nothing to a power cut. */
+    /** Fsyncs outstanding commits on a clean shutdown. */
     private void forceRest() {
         if (!failure.isSet() && !payloads.isAllForced()) {
             try {
@@ -255,7 +257,9 @@ final class WriteThread implements Runnable {
         }
     }
 
-    /** Adds the write and its result to the commit; false if it has to wait for the next one. */
+    /**
+     * Adds a write and its result to the commit. Returns false if it must wait for the next one.
+     */
     private boolean add(Batch batch, PendingWrite write) throws RocksDBException, IOException {
         PendingWrite.Maintenance maintenance = write.maintenance();
         if (maintenance == null && write.ops().isEmpty()) {
