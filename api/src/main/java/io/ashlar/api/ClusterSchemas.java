@@ -14,29 +14,30 @@ public final class ClusterSchemas {
 
     /** Health of a cluster, group or volume. */
     public enum Health {
-        /** Everything has all its copies. */
+        /** All replicas are in sync. */
         HEALTHY,
-        /** Everything can be read and written, something has fewer copies than wanted. */
+        /** All data is readable and writable, but some has too few replicas. */
         DEGRADED,
-        /** Something cannot be written, or not be read, now. */
+        /** Some data cannot be written or read. */
         UNAVAILABLE
     }
 
     /**
-     * The cluster at a glance.
+     * Summary of the cluster.
      *
-     * @param cluster its identity, zero before it is founded
+     * @param cluster its id, zero before it is initialized
      * @param target the iSCSI target's name
-     * @param health the worst of all groups; UNAVAILABLE while this node is out of touch
-     * @param respondent the node that answers
-     * @param inTouch whether that node hears of a leader
-     * @param leader the node that leads the control plane, if one says so
-     * @param term the consensus engine's term, as far as that node has heard
+     * @param health the worst of all groups; UNAVAILABLE while this node has no contact with a
+     *     leader
+     * @param respondent the responding node
+     * @param inTouch whether that node has contact with a leader
+     * @param leader the Raft leader, if a node claims to be it
+     * @param term the Raft term known to the responding node
      * @param index log index of the view that this was read from
-     * @param warnings what an operator should look after, each in one line
-     * @param jobs that run or are paused
-     * @param lostLinks between nodes that live; absent if there are none
-     * @param formats that are active; absent from earlier releases
+     * @param warnings problems that need an operator, one line each
+     * @param jobs running or paused
+     * @param lostLinks broken links between live nodes; absent if there are none
+     * @param formats the active versions; absent from earlier releases
      */
     public record Status(
             UUID cluster,
@@ -65,20 +66,20 @@ public final class ClusterSchemas {
             int unavailable,
             SortedMap<String, Integer> reasons) {}
 
-    /** Bytes over all nodes that answer. */
+    /** Bytes summed over all responding nodes. */
     public record Space(long capacityBytes, long usedBytes) {}
 
     /**
      * A cluster key.
      *
-     * @param nodes that answer and have it
+     * @param nodes responding nodes that have it
      * @param volumes whose keys are sealed with it
      * @param hosts whose secrets are sealed with it
      */
     public record Key(String id, List<Integer> nodes, int volumes, int hosts) {}
 
     /**
-     * The key of a sealed stream, which nothing keeps nor prints.
+     * The key of a sealed stream, never stored or logged.
      *
      * @param key id of the cluster key that seals it
      * @param sealed for the stream's header, in Base64
@@ -95,7 +96,7 @@ public final class ClusterSchemas {
     public record OpenStreamKey(@Nullable String key, @Nullable String sealed) {}
 
     /**
-     * Everything is sealed with one cluster key.
+     * The result of resealing everything with one cluster key.
      *
      * @param volumes whose keys were sealed with another one
      * @param hosts whose secrets were sealed with another one, or not at all
@@ -103,23 +104,23 @@ public final class ClusterSchemas {
     public record KeysRotated(String key, int volumes, int hosts) {}
 
     /**
-     * What a node does and has found as it scrubs the groups that it leads, since it was started.
+     * Scrub progress and findings for the groups of which a node is primary, since it started.
      *
-     * @param groups that it leads
+     * @param groups of which it is primary
      * @param running groups being scrubbed
-     * @param waiting groups that are to be scrubbed, as an operator wants
-     * @param lightDone groups of which it has ended a scrub, light or deep
-     * @param oldestLightSeconds how long ago that is for the oldest of them
-     * @param deepDone groups of which it has ended a deep scrub
-     * @param oldestDeepSeconds how long ago that is for the oldest of them
-     * @param chunks done of those that run
-     * @param bytes compared, of one copy
-     * @param damaged copies of blocks found damaged
-     * @param repaired blocks written again from a good copy
-     * @param inconsistent blocks of which intact copies differed, which must never be
-     * @param unrecoverable blocks that no copy has intact
-     * @param problems why scrubs ended early, and of how many groups
-     * @param scrubbed when each group was last, of those that it leads
+     * @param waiting groups queued for a scrub that an operator requested
+     * @param lightDone groups with a completed scrub, light or deep
+     * @param oldestLightSeconds age of the oldest of those scrubs
+     * @param deepDone groups with a completed deep scrub
+     * @param oldestDeepSeconds age of the oldest of those scrubs
+     * @param chunks completed by the running scrubs
+     * @param bytes compared, per replica
+     * @param damaged corrupt block replicas found
+     * @param repaired blocks rewritten from an intact replica
+     * @param inconsistent blocks whose intact replicas differed, which must never happen
+     * @param unrecoverable blocks without an intact replica
+     * @param problems why scrubs were aborted, with the number of groups
+     * @param scrubbed the last scrub of each group
      */
     public record NodeScrub(
             int groups,
@@ -139,27 +140,27 @@ public final class ClusterSchemas {
             @Nullable SortedMap<String, Scrubbed> scrubbed) {}
 
     /**
-     * When a group was scrubbed last by the process that leads it.
+     * When a group's current primary last scrubbed it.
      *
      * @param lightSeconds since a pass ended, light or deep; absent if none has
      * @param deepSeconds since a deep pass ended; absent if none has
      */
     public record Scrubbed(@Nullable Long lightSeconds, @Nullable Long deepSeconds) {}
 
-    /** A part of a volume that no copy has intact. */
+    /** A range of a volume without an intact replica. */
     public record Lost(String volume, long offset, int bytes) {}
 
     /**
-     * What scrubs do.
+     * The state of scrubbing.
      *
-     * @param running whether any runs or waits
-     * @param groups that the cluster has
-     * @param nodes those that answer
+     * @param running whether any scrub is running or queued
+     * @param groups in the cluster
+     * @param nodes the responding nodes
      */
     public record ScrubState(boolean running, int groups, SortedMap<Integer, NodeScrub> nodes) {}
 
     /**
-     * Work that takes long.
+     * A long-running job.
      *
      * @param kind DRAIN, REBUILD, REBALANCE, SCRUB, FLATTEN or MOVE_POOL
      * @param node that it is about; absent where it is about none
@@ -167,11 +168,11 @@ public final class ClusterSchemas {
      * @param deep whether a scrub reads every block; absent otherwise
      * @param pool where a volume is moved to; absent otherwise
      * @param state RUNNING, PAUSED, CANCELLED, DONE or FAILED
-     * @param note why it does not get on, or how it ended
+     * @param note why it is stalled, or how it ended
      * @param done of {@code total}, which may grow
      * @param unit of both: {@code groups}
      * @param started by the wall clock of the node that proposed it, as are other times here
-     * @param startedBy who, and at which node
+     * @param startedBy the user and the node
      */
     public record Job(
             long id,
@@ -226,13 +227,13 @@ public final class ClusterSchemas {
             @Nullable Integer voters) {}
 
     /**
-     * How a node's devices fill, for the others.
+     * A node's capacity and fill rate, as reported to other nodes.
      *
-     * @param availableBytes what hosts can still write to them, without the reserves
-     * @param blocks about how many of each pool it holds, by the pool's id
-     * @param bytesPerDay by which they fill; absent while too little is known
-     * @param samples that it rests on
-     * @param seconds that those cover
+     * @param availableBytes free space for host writes, excluding the reserves
+     * @param blocks estimated block count per pool id
+     * @param bytesPerDay the fill rate; absent until there are enough samples
+     * @param samples number of samples behind the rate
+     * @param seconds the time that they cover
      */
     public record LocalCapacity(
             int node,
@@ -245,13 +246,13 @@ public final class ClusterSchemas {
             long seconds) {}
 
     /**
-     * What there is room for. Bytes are those on devices, with all copies; only {@code
-     * PoolCapacity#leftBytes} are a host's.
+     * Cluster capacity. Sizes are raw bytes, counting all replicas; only {@code
+     * PoolCapacity#leftBytes} is usable bytes.
      *
-     * @param leftBytes what can still be written to the devices of nodes that answer
-     * @param promisedBytes what volumes would take if hosts wrote all of them
-     * @param silent nodes that do not answer, of which nothing is counted
-     * @param loss if asked for: what losing a node would leave
+     * @param leftBytes free space on the devices of responding nodes
+     * @param promisedBytes the space that volumes would take if fully written
+     * @param silent unresponsive nodes, which are not counted
+     * @param loss if requested: the effect of losing a node
      */
     public record Capacity(
             long capacityBytes,
@@ -265,14 +266,13 @@ public final class ClusterSchemas {
             @Nullable Loss loss) {}
 
     /**
-     * A pool's part.
+     * A pool's share.
      *
-     * @param usedBytes about: devices do not count by pool, so their used bytes are divided as the
-     *     blocks on them are
-     * @param promisedBytes of its volumes, with all copies
-     * @param trashBytes of these, what lies in the trash
-     * @param leftBytes that hosts could still write to it, if to no other, until its first node is
-     *     full
+     * @param usedBytes an estimate: devices do not count bytes per pool, so their usage is split by
+     *     block count
+     * @param promisedBytes of its volumes, counting all replicas
+     * @param trashBytes the part of that in the trash
+     * @param leftBytes what hosts could write to this pool alone before its first node is full
      */
     public record PoolCapacity(
             String name,
@@ -292,13 +292,13 @@ public final class ClusterSchemas {
             long leftBytes) {}
 
     /**
-     * How the cluster fills.
+     * The cluster's fill rate.
      *
-     * @param bytesPerDay of all nodes; absent while too little is known
-     * @param daysUntilFull until the first node is full; absent if none fills
-     * @param node that is full first
-     * @param samples that the least known node's rate rests on
-     * @param seconds that those cover
+     * @param bytesPerDay over all nodes; absent until there are enough samples
+     * @param daysUntilFull until the first node is full; absent if none is filling
+     * @param node the first to be full
+     * @param samples number of samples of the node with the fewest
+     * @param seconds the time that they cover
      */
     public record Filling(
             @Nullable Long bytesPerDay,
@@ -308,14 +308,13 @@ public final class ClusterSchemas {
             long seconds) {}
 
     /**
-     * What losing a node would leave.
+     * The effect of losing a node.
      *
-     * @param capacityBytes of the others
-     * @param leftBytes when all copies are made anew on them; negative if they have no room for
-     *     that
-     * @param unavailableGroups placement groups that take no writes until copies are made anew
-     * @param lostGroups those of which it has the only copy in sync
-     * @param problems why not all would be whole again
+     * @param capacityBytes of the other nodes
+     * @param leftBytes after its replicas are rebuilt on them; negative if they do not fit
+     * @param unavailableGroups placement groups that accept no writes until they are rebuilt
+     * @param lostGroups those of which it has the only in-sync replica
+     * @param problems why redundancy could not be fully restored
      */
     public record Loss(
             int node,
@@ -326,13 +325,13 @@ public final class ClusterSchemas {
             List<String> problems) {}
 
     /**
-     * Somebody has changed something.
+     * An audit log entry.
      *
      * @param index log index of the change
-     * @param time by the wall clock of the node that was asked
-     * @param user as the caller said; nobody has proved it
-     * @param address where the request came from
-     * @param node that was asked
+     * @param time by the wall clock of the node that received the request
+     * @param user as claimed by the caller; not authenticated
+     * @param address the request's source
+     * @param node that received the request
      * @param action method and path
      * @param detail query and body, without secrets
      */
@@ -346,6 +345,6 @@ public final class ClusterSchemas {
             @Nullable String detail,
             @Nullable String token) {}
 
-    /** Why a request was not done. */
+    /** An error response. */
     public record Failure(String code, String message, String remedy) {}
 }

@@ -3,12 +3,12 @@ package io.ashlar.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Hosts, and what they see. See {@code openapi.yaml}. */
+/** Hosts and their mappings. See {@code openapi.yaml}. */
 public final class HostSchemas {
     private HostSchemas() {}
 
     /**
-     * A volume shown to a host.
+     * A volume mapped to a host.
      *
      * @param group the host group that it comes from; absent if it is the host's own
      */
@@ -17,10 +17,10 @@ public final class HostSchemas {
     /** A host group, whose hosts see its volumes. */
     public record HostGroup(String name, List<String> hosts, List<GroupMapping> mappings) {}
 
-    /** A volume shown to the hosts of a group, or to every host. */
+    /** A volume mapped to the hosts of a group, or to every host. */
     public record GroupMapping(String volume, int lun) {}
 
-    /** How a host logs in: unproven, with its secret, or both sides with theirs. */
+    /** How a host authenticates: not at all, one-way or mutually. */
     public enum Chap {
         NONE,
         ONE_WAY,
@@ -30,7 +30,7 @@ public final class HostSchemas {
     /**
      * A host.
      *
-     * @param chap what is asked of it at a login; its secrets are never shown
+     * @param chap the authentication required at iSCSI login; its secrets are never shown
      * @param nqns other names, by which it connects with NVMe
      * @param dhchap how it authenticates over NVMe with DH-HMAC-CHAP
      * @param tls whether it must connect over NVMe with TLS
@@ -48,7 +48,7 @@ public final class HostSchemas {
      *
      * @param host the name by which the cluster knows the host, else the one it connected with
      * @param protocol {@code iscsi} or {@code nvme}
-     * @param initiatorPort tells the host's paths to one node apart
+     * @param initiatorPort distinguishes the host's paths to one node
      */
     public record HostPath(String host, int node, String protocol, String initiatorPort) {}
 
@@ -66,10 +66,10 @@ public final class HostSchemas {
     public record CreateHost(@Nullable String name) {}
 
     /**
-     * Request: a host's secrets, which nothing prints.
+     * Request: a host's CHAP secrets, which are never logged.
      *
-     * @param secret the host's
-     * @param mutualSecret the target's, if the host may ask for it
+     * @param secret authenticates the host
+     * @param mutualSecret authenticates the target, for mutual CHAP
      */
     public record HostChap(@Nullable String secret, @Nullable String mutualSecret) {
         @Override

@@ -12,16 +12,16 @@ public final class NodeSchemas {
     /**
      * A node.
      *
-     * @param up whether its registered process answers now
-     * @param inTouch whether it says that it hears of a leader
+     * @param up whether its registered process responds
+     * @param inTouch whether it reports contact with a leader
      * @param incarnation of the registered process, hexadecimal
-     * @param primaries groups that it leads
-     * @param replicas groups that it is a member of
+     * @param primaries groups of which it is primary
+     * @param replicas groups of which it is a member
      * @param volumes that it owns
-     * @param planned groups that it ought to hold
-     * @param leaving groups that it holds and is to give up
-     * @param obstacle why it cannot become empty, if it drains and cannot
-     * @param links its outgoing data streams; absent if it does not answer
+     * @param planned groups that it is a target of
+     * @param leaving groups that are to move off it
+     * @param obstacle why its drain cannot finish, if so
+     * @param links its outgoing data streams; absent if it does not respond
      * @param build with which it last registered; absent for earlier releases
      */
     public record Node(
@@ -88,16 +88,15 @@ public final class NodeSchemas {
     }
 
     /**
-     * A device.
+     * A device. All usage fields are absent if the node does not respond.
      *
-     * @param writable whether it takes writes now; absent when the node does not answer
-     * @param nearlyFull whether it has reached that mark; the same
-     * @param failure why it is not used any more
-     * @param directory where it lies
-     * @param fileSystemUsedBytes taken of the file system there, by anybody; absent with the others
-     * @param fileSystemFreeBytes that the node could still take of it; the same
-     * @param formerLayoutBytes that are to be moved yet from where a former version stored them,
-     *     about; the same
+     * @param writable whether it accepts writes
+     * @param nearlyFull whether it has reached the warning threshold
+     * @param failure why it is no longer used
+     * @param directory its data directory
+     * @param fileSystemUsedBytes used on its file system, by any program
+     * @param fileSystemFreeBytes available to the node on that file system
+     * @param formerLayoutBytes estimated data still to be migrated from an earlier on-disk layout
      */
     public record Device(
             UUID id,
@@ -112,14 +111,14 @@ public final class NodeSchemas {
             @Nullable Long formerLayoutBytes,
             @Nullable Long sizeBytes) {}
 
-    /** Request: a new device in the place of a failed one; {@code force} even of the last copy. */
+    /** Request: replace a failed device; with {@code force}, even if it held the last replica. */
     public record ReplaceDevice(@Nullable Boolean force) {}
 
-    /** A device and what took its place. */
+    /** A failed device and its replacement. */
     public record DeviceReplaced(UUID failed, UUID device) {}
 
     /**
-     * What one node says of itself, for the others.
+     * A node's own status, as reported to other nodes.
      *
      * @param ready whether it serves hosts
      * @param keys absent from versions that know none
@@ -148,14 +147,14 @@ public final class NodeSchemas {
             @Nullable Long wallMillis,
             @Nullable Boolean canVote) {}
 
-    /** Nothing from one node arrives at another one, though both live. */
+    /** No traffic from one node reaches another, although both are alive. */
     public record LostLink(int from, int to) {}
 
     /**
      * The cluster keys that a node has.
      *
      * @param ids the newest last
-     * @param problem what is wrong with its key file; absent if it is well, or none is configured
+     * @param problem what is wrong with its key file; absent if it is valid, or none is configured
      */
     public record NodeKeys(List<String> ids, @Nullable String problem) {}
 
@@ -173,7 +172,7 @@ public final class NodeSchemas {
      * Digests of a group's chunks on one node, for comparing replicas. Chunks that read as zeros
      * are left out, so that equal contents give equal lists.
      *
-     * @param next where to go on, with {@code ?after=}, if there is more
+     * @param next the cursor for {@code ?after=}, if there is more
      */
     public record Digests(
             int node, String placementGroup, List<ChunkDigest> chunks, @Nullable String next) {}
@@ -185,17 +184,17 @@ public final class NodeSchemas {
      */
     public record ChunkDigest(String chunk, String digest, @Nullable Integer blocks) {}
 
-    /** Request: what is wanted of a node: ACTIVE, CORDONED or DRAINING. */
+    /** Request: a node's administrative state: ACTIVE, CORDONED or DRAINING. */
     public record NodeState(@Nullable String state) {}
 
     /** Request: the node that is to take the place of another. */
     public record ReplaceNode(@Nullable Integer by) {}
 
     /**
-     * Request: what is to be set for a node.
+     * Request: node settings; absent fields are unchanged.
      *
-     * @param weight 0 for the capacity of its devices; if absent it stays
-     * @param failureDomain empty for the one of its configuration; if absent it stays
+     * @param weight 0 for the capacity of its devices
+     * @param failureDomain empty for the one in its configuration file
      */
     public record NodeSettings(@Nullable Integer weight, @Nullable String failureDomain) {}
 

@@ -12,8 +12,8 @@ public final class PlainHttp {
     private PlainHttp() {}
 
     /**
-     * A client that trusts nobody, so that it does not read the JDK's whole list of authorities
-     * first, which takes longer than the requests.
+     * A client with an empty trust store, because loading the JDK's CA list takes longer than the
+     * requests.
      */
     public static HttpClient.Builder client(Duration connectTimeout) {
         try {

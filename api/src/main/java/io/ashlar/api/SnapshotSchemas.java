@@ -4,19 +4,20 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Snapshots, their schedules, and copies in and out. See {@code openapi.yaml}. */
+/** Snapshots, their schedules, exports and imports. See {@code openapi.yaml}. */
 public final class SnapshotSchemas {
     private SnapshotSchemas() {}
 
     /**
-     * A volume's contents as they were.
+     * A snapshot.
      *
-     * @param id of these contents, also where they were imported
-     * @param bytes the volume's size then
-     * @param created by the wall clock of the node that was asked
-     * @param isProtected whether it can be deleted only after that is taken back
-     * @param clones volumes that rest on it; it cannot be deleted before them
-     * @param ownBytes what nobody else shows, at most; {@code ashlar} sums it up if it is asked to
+     * @param id of its contents, preserved by imports
+     * @param bytes the volume's size at the time
+     * @param created by the wall clock of the node that received the request
+     * @param isProtected whether it must be unprotected before deletion
+     * @param clones volumes that depend on it, and must be deleted first
+     * @param ownBytes upper bound on the space that only it references; {@code ashlar} computes it
+     *     on request
      */
     public record Snapshot(
             String volume,
@@ -29,9 +30,9 @@ public final class SnapshotSchemas {
             @Nullable Long ownBytes) {}
 
     /**
-     * What a volume uses, or only one snapshot shows, in a part of the volume; at most.
+     * Upper bound on the space that a volume, or one snapshot exclusively, uses in a range.
      *
-     * @param next from where to ask for more; null if that is all
+     * @param next the cursor for the next request; null at the end
      */
     public record SpacePart(long bytes, @Nullable Long next) {}
 
@@ -46,21 +47,21 @@ public final class SnapshotSchemas {
     /**
      * Parts of a volume, in order.
      *
-     * @param next from where to ask for more; null if that is all
+     * @param next the cursor for the next request; null at the end
      */
     public record Extents(List<Extent> extents, @Nullable Long next) {}
 
     /**
-     * Begins to make a volume from a stream, or to bring it up to date by one.
+     * Request: start an import that creates or updates a volume.
      *
-     * @param stream names its contents
+     * @param stream the stream's id
      * @param bytes the volume's size
-     * @param logicalBlockBytes of a volume that is made
-     * @param pool of a volume that is made; the default one if absent
-     * @param base id of the snapshot that the stream goes on from; absent if it is whole
-     * @param snapshot name of the one that it brings
-     * @param resume whether it goes on if it was begun
-     * @param encrypted whether the volume must be an encrypted one; it is made so if it is made
+     * @param logicalBlockBytes of a new volume
+     * @param pool of a new volume; the default pool if absent
+     * @param base id of an incremental stream's base snapshot; absent for a full stream
+     * @param snapshot name of the stream's snapshot
+     * @param resume whether to resume an interrupted import
+     * @param encrypted whether the volume must be encrypted; a new one is created so
      */
     public record BeginImport(
             @Nullable UUID stream,
@@ -73,15 +74,15 @@ public final class SnapshotSchemas {
             @Nullable Boolean encrypted) {}
 
     /**
-     * An import under way.
+     * An import in progress.
      *
-     * @param isReady whether it takes data; until then the volume is compared with the base
-     * @param position up to where all is written, or compared; in bytes
+     * @param isReady whether it accepts data; until then the volume is being compared with the base
+     * @param position bytes written or compared so far
      */
     public record Import(String volume, UUID stream, boolean isReady, long position) {}
 
     /**
-     * Ends an import whose stream was good.
+     * Request: finish an import whose stream was verified.
      *
      * @param snapshot name of a snapshot to take of the volume; absent for none
      * @param id of the contents of that snapshot
@@ -92,23 +93,23 @@ public final class SnapshotSchemas {
     /** Request: a snapshot of volumes, of all at one point in time. */
     public record CreateSnapshot(@Nullable List<String> volumes, @Nullable String name) {}
 
-    /** To which time a volume is to go back: an instant as ISO 8601 has it, by UTC. */
+    /** Request: the time to rewind a volume to, in ISO 8601, UTC. */
     public record Rewind(@Nullable String to) {}
 
     /**
-     * A volume shows a snapshot again.
+     * The result of a rewind.
      *
-     * @param created when that was taken
-     * @param kept the snapshot that keeps what the volume showed until now
+     * @param created when the restored snapshot was taken
+     * @param kept the snapshot that preserves the volume's previous contents
      */
     public record Rewound(String snapshot, String created, String kept) {}
 
     /**
-     * Snapshots that are taken by themselves.
+     * A snapshot schedule.
      *
      * @param atSeconds how long after each full period, counted from midnight UTC
      * @param keep how many of its snapshots each volume keeps
-     * @param done the newest point in time that is dealt with
+     * @param done the last scheduled time that was handled
      * @param next when the next snapshot is due
      * @param surplus how many snapshots its volumes have beyond what it keeps; they are deleted
      *     when it takes its next one
@@ -130,13 +131,16 @@ public final class SnapshotSchemas {
             @Nullable Long atSeconds,
             @Nullable Integer keep) {}
 
-    /** Request: what is to change of a snapshot; the rest stays. */
+    /** Request: change a snapshot; absent fields are unchanged. */
     public record ChangeSnapshot(@Nullable String name, @Nullable Boolean isProtected) {}
 
-    /** Request: go back to a snapshot; {@code keep} names one of what the volume shows now. */
+    /**
+     * Request: roll back to a snapshot; {@code keep} names a snapshot to take of the current
+     * contents.
+     */
     public record RollBack(@Nullable String keep) {}
 
-    /** Request: a volume that begins with what a snapshot has. */
+    /** Request: clone a snapshot. */
     public record CloneVolume(
             @Nullable String name, @Nullable Boolean anyHost, @Nullable Integer lun) {}
 }

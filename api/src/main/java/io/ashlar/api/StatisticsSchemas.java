@@ -3,26 +3,26 @@ package io.ashlar.api;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What volumes and nodes do now. See {@code openapi.yaml}. */
+/** I/O statistics of volumes and nodes. See {@code openapi.yaml}. */
 public final class StatisticsSchemas {
     private StatisticsSchemas() {}
 
     /**
-     * What one process has done as owner of volumes since it was started.
+     * Cumulative counters of one process as a volume owner.
      *
-     * @param incarnation of the process; another one begins at 0
-     * @param nanos when that was, by a clock of its own
+     * @param incarnation of the process; counters restart at 0 with a new one
+     * @param nanos time of the sample, by that process's monotonic clock
      */
     public record OwnerCounts(
             int node, String incarnation, long nanos, List<VolumeCounts> volumes) {}
 
     /**
-     * Of one volume.
+     * Counters of one volume.
      *
      * @param volume its id
      * @param queueDepth parts of commands that are at the owner now
-     * @param stages where reads and writes spent their time at this node, in whatever part: as
-     *     {@link io.ashlar.common.StageTimes#sample} has it
+     * @param stages where reads and writes spent their time at this node, in any role; see {@link
+     *     io.ashlar.common.StageTimes#sample}
      */
     public record VolumeCounts(
             long volume,
@@ -33,31 +33,31 @@ public final class StatisticsSchemas {
             List<Long> stages) {}
 
     /**
-     * Commands of one kind.
+     * Counters of one kind of command.
      *
-     * @param nanos that they took at the owner, all together
-     * @param buckets pairs of a bucket's number and how many are in it
+     * @param nanos total latency at the owner
+     * @param buckets latency histogram: pairs of bucket number and count
      */
     public record IoCounts(long bytes, long nanos, List<Long> buckets) {}
 
     /**
-     * What hosts do in the cluster, in a time that is just over.
+     * Host I/O in the cluster during a recent interval.
      *
-     * @param seconds how long that was
-     * @param nodes those that have answered, as owners
-     * @param volumes all that there are
+     * @param seconds the interval's length
+     * @param nodes the responding nodes, as owners
+     * @param volumes all volumes
      */
     public record Activity(int seconds, List<NodeActivity> nodes, List<VolumeActivity> volumes) {}
 
-    /** What the volumes do that a node owns or has owned. */
+    /** I/O of the volumes that a node owns or has owned. */
     public record NodeActivity(
             int node, int queueDepth, IoActivity reads, IoActivity writes, IoActivity others) {}
 
     /**
-     * What hosts do with a volume.
+     * Host I/O of a volume.
      *
      * @param owner the node that admits its I/O
-     * @param queueDepth parts of commands that are at the owner at the end of the time
+     * @param queueDepth parts of commands that are at the owner at the end of the interval
      */
     public record VolumeActivity(
             String volume,
@@ -68,14 +68,14 @@ public final class StatisticsSchemas {
             IoActivity others) {}
 
     /**
-     * Commands of one kind. Times are from when a command came to the volume's owner until its
-     * answer left, within 7 %; absent if there was none.
+     * Statistics of one kind of command. Latencies are measured at the volume's owner, within 7 %;
+     * absent if there were no commands.
      *
-     * @param perSecond commands, as hosts have sent them
+     * @param perSecond host commands
      * @param bytesPerSecond of their data
-     * @param operations commands since the nodes that answer were started
+     * @param operations commands since the responding nodes started
      * @param bytes of their data
-     * @param stages of a volume's reads or writes: what their time went into
+     * @param stages latency breakdown of a volume's reads or writes
      */
     public record IoActivity(
             double perSecond,
@@ -90,16 +90,16 @@ public final class StatisticsSchemas {
             @Nullable Stages stages) {}
 
     /**
-     * Mean times of a command, one after the other, in milliseconds. Together they are what the
-     * host waited for, but for its network.
+     * Mean time of a command in each stage, in milliseconds. The sum is the host's latency,
+     * excluding its network.
      *
-     * @param hostDataMillis until all that is to be written had come from the host
+     * @param hostDataMillis receiving the write data from the host
      * @param forwardingMillis to the volume's owner and back
-     * @param admissionMillis until it was its turn at the owner: after what overlaps with it,
-     *     within limits, once it was sure that it is no late one
+     * @param admissionMillis waiting at the owner for overlapping commands, QoS limits and the age
+     *     check
      * @param networkMillis from the owner to the placement group and back
-     * @param groupMillis at the group, but for what follows
-     * @param deviceMillis until the device of the member that was asked had done it
+     * @param groupMillis at the group, excluding the following stages
+     * @param deviceMillis at the device of the member that received the request
      * @param copiesMillis from then until all other members had stored it
      */
     public record Stages(

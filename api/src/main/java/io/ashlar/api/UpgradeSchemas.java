@@ -16,7 +16,7 @@ public final class UpgradeSchemas {
     /** A node, and the build with which it last registered. */
     public record NodeBuild(int node, boolean up, @Nullable Build build) {}
 
-    /** How far an upgrade has come. */
+    /** The phase of an upgrade. */
     public enum Phase {
         /** All nodes run one build, and its newest formats are active. */
         CURRENT,

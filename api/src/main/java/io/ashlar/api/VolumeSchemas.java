@@ -25,12 +25,12 @@ public final class VolumeSchemas {
             @Nullable Qos qos) {}
 
     /**
-     * How much hosts may ask of a volume, or of all volumes of a pool together; what is absent is
-     * not limited. Also a request.
+     * QoS limits of a volume, or of all volumes of a pool together; an absent field is unlimited.
+     * Also a request.
      *
      * @param iops commands per second
      * @param bytesPerSecond of their data
-     * @param burstSeconds what was left unused for so long may be used at once
+     * @param burstSeconds how many seconds of unused allowance may be used at once
      */
     public record Qos(
             @Nullable Long iops, @Nullable Long bytesPerSecond, @Nullable Long burstSeconds) {}
@@ -42,19 +42,18 @@ public final class VolumeSchemas {
      * @param anyHostLun LUN under which every host sees it
      * @param chunks how many it has
      * @param primaries by node: how many of its chunks have their primary there
-     * @param refused parts of commands that owners refused, as too old or of a former path or
-     *     owner, since the nodes that answer were started; absent in lists
+     * @param refused parts of commands that owners refused, as too old or from a former path or
+     *     owner, since the responding nodes started; absent in lists
      * @param reservations what hosts have registered and reserved; absent if they never did
      * @param labels an operator's own, by key
      * @param qos its limits; absent if it has none
-     * @param imported how far its import is, in bytes; no host uses it until that is over. Absent
+     * @param imported progress of its import, in bytes; hosts cannot use it until that ends. Absent
      *     if there is none
-     * @param encrypted whether what is on disks of it is encrypted; absent if not
+     * @param encrypted whether it is encrypted at rest; absent if not
      * @param durability {@code replicated} if writes are acknowledged before they are on stable
      *     storage; absent if not
-     * @param writeProtectedBy the initiator port by which a host keeps everybody from writing;
-     *     absent if none does
-     * @param usedBytes of it that are not free, at most; absent unless somebody summed them up
+     * @param writeProtectedBy the initiator port that set write protection; absent if there is none
+     * @param usedBytes upper bound on its allocated space; absent unless requested
      */
     public record Volume(
             long id,
@@ -84,9 +83,9 @@ public final class VolumeSchemas {
     /**
      * A volume in the trash.
      *
-     * @param deleted when it was put there, by the wall clock of the node that was asked
-     * @param until when it is deleted for good, by the wall clock of the node that answers, to ten
-     *     minutes; later if no node leads then
+     * @param deleted when it was deleted, by the wall clock of the node that received the request
+     * @param until when it will be purged, by the responding node's wall clock, to ten minutes;
+     *     later if there is no leader then
      */
     public record TrashedVolume(
             long id,
@@ -121,7 +120,7 @@ public final class VolumeSchemas {
             List<Registrant> registrants) {}
 
     /**
-     * Who is registered.
+     * A registrant.
      *
      * @param key in hexadecimal digits
      */
@@ -134,7 +133,7 @@ public final class VolumeSchemas {
             @Nullable Boolean shrink,
             @Nullable Boolean discardData) {}
 
-    /** Request: what a volume is to promise; only more than before. */
+    /** Request: a volume's durability, which can only be increased. */
     public record VolumeSettings(@Nullable String durability) {}
 
     /** Request: a volume's new owner. */
@@ -146,8 +145,7 @@ public final class VolumeSchemas {
     /**
      * Fence certificates of a volume, oldest first, as far as nodes remember them.
      *
-     * @param volume its name; its id in what one node says
-     * @param nodes that were asked and answered
+     * @param volume its name; its id in a single node's reply @param nodes the responding nodes
      * @param refused see {@link Volume#refused}
      */
     public record FenceProof(
@@ -158,16 +156,17 @@ public final class VolumeSchemas {
             List<IngressSwitch> ingressSwitches) {}
 
     /**
-     * A change of owner. Processes are {@code node#incarnation}; times but {@code began} are
-     * milliseconds after that.
+     * A change of owner. Processes are {@code node#incarnation}; all times except {@code began} are
+     * milliseconds after it.
      *
      * @param cause REQUESTED, IMPLICIT, FAILOVER or GIVEN_UP
-     * @param ticketsTaken whether the former owner's tickets stayed good
-     * @param drained parts of commands that were decided first
+     * @param ticketsTaken whether the former owner's tickets stayed valid
+     * @param drained command parts that completed first
      * @param held parts that the former owner held
-     * @param heldHere parts that waited at the new owner when it began to serve
-     * @param pauseMillis how long nobody admitted anything, as far as that is known
-     * @param confirmations of the placement groups, each of which has nothing older undecided
+     * @param heldHere parts that were waiting at the new owner when it began to serve
+     * @param pauseMillis how long no I/O was admitted, as far as known
+     * @param confirmations from the placement groups, each of which has completed all older
+     *     requests
      */
     public record OwnerChange(
             long accessEpoch,
@@ -188,14 +187,14 @@ public final class VolumeSchemas {
             double pauseMillis,
             List<Confirmation> confirmations) {}
 
-    /** A placement group has the access epoch: its primary says so. */
+    /** A primary's confirmation that its placement group has the access epoch. */
     public record Confirmation(int group, String primary, long leadEpoch, double millis) {}
 
     /**
-     * A host's commands came by another ingress.
+     * A host switched to another ingress.
      *
-     * @param mark tickets up to this one are refused by any other
-     * @param drained parts by others that were decided first
+     * @param mark tickets up to this one are refused from any other ingress
+     * @param drained parts from other ingresses that completed first
      */
     public record IngressSwitch(
             long accessEpoch,
@@ -236,7 +235,7 @@ public final class VolumeSchemas {
             @Nullable String compression) {}
 
     /**
-     * Request: what is to be set for a pool.
+     * Request: pool settings.
      *
      * @param compression {@code lz4} or {@code none}
      */

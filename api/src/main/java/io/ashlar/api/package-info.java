@@ -1,7 +1,7 @@
 /**
- * What the administration interface takes and answers: records that map to JSON one to one. Nodes
- * and the {@code ashlar} command share them. Fields are added, never renamed or given another
- * meaning, as long as the version in the path stands.
+ * Requests and responses of the administration API: records that map to JSON one to one. Nodes and
+ * the {@code ashlar} command share them. Within one API version, fields are added but never renamed
+ * or redefined.
  */
 @NullMarked
 package io.ashlar.api;

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Checksums of each 512 bytes of an array, made while it is filled from the wire, in the same pass
- * that checks a digest of what came. Owned by whoever fills the array; read only once that is given
- * away.
+ * Checksums of each 512 bytes of an array, computed while it is filled from the network, in the
+ * same pass that verifies the data digest. Owned by the thread that fills the array; read-only once
+ * the array is handed over.
  */
 public final class ArrivalSums implements KnownSums {
     private static final int SECTOR_BYTES = Sizes.SECTOR_BYTES;
@@ -34,9 +34,9 @@ public final class ArrivalSums implements KnownSums {
     }
 
     /**
-     * Notes what has just been put into the array, behind all that was put there before.
+     * Adds a range that was just appended to the array.
      *
-     * @return its checksum
+     * @return the range's checksum
      */
     public int add(byte[] array, int offset, int bytes) {
         CRC32C crc = Crc32c.ofThread();
@@ -70,7 +70,7 @@ public final class ArrivalSums implements KnownSums {
         return sum;
     }
 
-    /** For an array that holds a part of this one, whole sectors, again and again. */
+    /** Checksums for an array that consists of repetitions of a sector-aligned part of this one. */
     ArrivalSums repeated(int offset, int bytes, int length) {
         int first = offset / SECTOR_BYTES;
         int[] repeated = new int[length / SECTOR_BYTES];

@@ -5,7 +5,7 @@ package io.ashlar.common;
  * it supports.
  */
 public record Build(String software, int oldestFormat, int newestFormat) {
-    /** That of this process. */
+    /** The build of this process. */
     public static final Build CURRENT =
             new Build(
                     SoftwareVersion.CURRENT,

@@ -18,8 +18,8 @@ public final class ByteSize {
 
     /**
      * Bytes of a text such as {@code 1GiB}. Units are powers of 1024; {@code G}, {@code Gi} and
-     * {@code GiB} are the same. {@code GB} is refused, as nobody agrees on what it means. Parts of
-     * a unit are rounded up to whole blocks.
+     * {@code GiB} are the same. {@code GB} is refused, because it is ambiguous. Fractions are
+     * rounded up to whole blocks.
      *
      * @throws IllegalArgumentException with a message that says what is wrong
      */

@@ -3,33 +3,33 @@ package io.ashlar.common;
 import java.util.Optional;
 
 /**
- * What a host and the target prove to each other with at a login (CHAP, RFC 7143 section 12.1.3).
+ * The CHAP secrets of a host (RFC 7143 section 12.1.3).
  *
- * @param initiator the host's, which proves that it is that host
- * @param target the target's, by which the host can ask it to prove itself; another one
+ * @param initiator authenticates the host
+ * @param target authenticates the target in mutual CHAP; must differ from the initiator's
  */
 public record ChapSecrets(Secret initiator, Optional<Secret> target) {
     /** Shortest secret, in bytes: 96 bits, section 12.1.3. */
     public static final int BYTES_MIN = 12;
 
-    /** Longest, in bytes. Some initiators take no more than 16. */
+    /** Longest, in bytes. Some initiators accept no more than 16. */
     public static final int BYTES_MAX = 128;
 
     /**
-     * Stands for those that this node has no key for. Nobody knows it, so whoever forgets to ask
-     * lets nobody in.
+     * Placeholder for secrets that this node cannot decrypt. It is random, so that code which does
+     * not check for it admits no host.
      */
     public static final ChapSecrets UNREADABLE =
             new ChapSecrets(Secret.of(Nonces.system().next(BYTES_MAX)), Optional.empty());
 
     /**
-     * Stands for those of a host that has NVMe keys and no CHAP secret: it must authenticate, and
-     * over iSCSI it cannot. Random, like {@link #UNREADABLE}.
+     * Placeholder for a host that has NVMe keys and no CHAP secret: it must authenticate, which it
+     * cannot do over iSCSI. Random, like {@link #UNREADABLE}.
      */
     public static final ChapSecrets MISSING =
             new ChapSecrets(Secret.of(Nonces.system().next(BYTES_MAX)), Optional.empty());
 
-    /** Why no host and target can use them, and what to do; nothing if they can. */
+    /** The problem and its remedy if the secrets are invalid; otherwise empty. */
     public Optional<String> problem() {
         if (!isFit(initiator) || target.filter(secret -> !isFit(secret)).isPresent()) {
             return Optional.of(
@@ -46,15 +46,15 @@ public record ChapSecrets(Secret initiator, Optional<Secret> target) {
     }
 
     /**
-     * Whether what proves the target to one of two hosts proves the other host to the target: who
-     * answers one side's challenges could then log in as the other (RFC 7143 section 9.2.1).
+     * Whether one host's target secret is the other's initiator secret, which would allow a
+     * reflection attack (RFC 7143 section 9.2.1).
      */
     public boolean isReversedIn(ChapSecrets other) {
         return target.filter(other.initiator::equals).isPresent()
                 || other.target.filter(initiator::equals).isPresent();
     }
 
-    /** What every initiator's configuration can hold. */
+    /** Whether every initiator's configuration can hold the secret. */
     private static boolean isFit(Secret secret) {
         if (secret.length() < BYTES_MIN || secret.length() > BYTES_MAX) {
             return false;

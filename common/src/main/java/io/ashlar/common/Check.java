@@ -9,15 +9,12 @@ import org.slf4j.LoggerFactory;
 public final class Check {
     private static final Logger LOG = LoggerFactory.getLogger(Check.class);
 
-    /**
-     * What happens when an invariant is broken: the process halts, unless a test or the simulation
-     * asks otherwise.
-     */
+    /** Whether a broken invariant halts the process; tests and the simulation leave it off. */
     private static volatile boolean haltOnViolation = Boolean.getBoolean("ashlar.haltOnViolation");
 
     private Check() {}
 
-    /** Thrown for a broken invariant. Nothing in this product catches it to go on. */
+    /** Thrown for a broken invariant. Nothing in this product catches it to continue. */
     public static final class InvariantViolation extends AssertionError {
         InvariantViolation(String message) {
             super(message);
@@ -41,7 +38,7 @@ public final class Check {
         }
     }
 
-    /** A caller's mistake. */
+    /** Throws {@link IllegalArgumentException} unless the condition holds. */
     public static void argument(boolean holds, String format, @Nullable Object... arguments) {
         if (!holds) {
             throw new IllegalArgumentException(String.format(Locale.ROOT, format, arguments));

@@ -11,8 +11,8 @@ import java.util.Optional;
  */
 public record ChunkId(VolumeId volume, long layer, long index) implements Comparable<ChunkId> {
     /**
-     * The only layer below which nothing lies: what it does not have reads as zeros. In all others
-     * a block that is not there, and one that is all zeros, are two things.
+     * The base layer: its missing blocks read as zeros. In all other layers a missing block differs
+     * from a block of zeros.
      */
     public static final long FIRST_LAYER = 1;
 
@@ -21,8 +21,8 @@ public record ChunkId(VolumeId volume, long layer, long index) implements Compar
     }
 
     /**
-     * The last id that there could be before all layers of a volume's chunk; empty if there is
-     * none. For those who list chunks in their order.
+     * The greatest possible id below all layers of a volume's chunk; empty if there is none. A
+     * cursor for listing chunks in order.
      */
     public static Optional<ChunkId> before(VolumeId volume, long index) {
         if (index > 0) {

@@ -9,18 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a COMPARE AND WRITE leaves in the log entry by which it wrote, so that its repetition is
- * known for what it is, also by the next owner and the next primary (docs/protocol.md, "Compare and
- * write"; ADR 9).
+ * The record that a COMPARE AND WRITE stores in its log entry, so that a retry is recognized, also
+ * by the next owner and the next primary (docs/protocol.md, "Compare and write"; ADR 9).
  *
- * @param offset where it wrote, in bytes in the chunk, a multiple of 512
- * @param length how much, in bytes: one logical block
- * @param host digest of the host's name, the same by every path
- * @param operandsHigh upper half of a digest of what it compared and what it wrote
+ * @param offset of the write in the chunk, in bytes, a multiple of 512
+ * @param length of the write, in bytes: one logical block
+ * @param host digest of the host's name, the same on every path
+ * @param operandsHigh upper half of a digest of the compared and the written data
  * @param operandsLow lower half
- * @param origin which association of the host sent it, and after how many failures: two of the same
- *     origin are two commands, since the host had no reason to repeat the first
- * @param command the command itself
+ * @param origin identifies the host's association and its failure count: two marks with the same
+ *     origin are distinct commands, since the host had no reason to retry the first
+ * @param command the command's number
  */
 public record CompareMark(
         int offset,
@@ -33,10 +32,10 @@ public record CompareMark(
     /** Encoded size, in bytes. */
     public static final int BYTES = 2 * Integer.BYTES + 5 * Long.BYTES;
 
-    /** Most commands that another may name as answered. */
+    /** Maximum number of commands that one command may list as delivered. */
     public static final int ANSWERED_MAX = 8;
 
-    /** Which command it was, in the whole cluster and for all time. */
+    /** Identifies a command uniquely across the cluster and over time. */
     public record Command(long origin, long number) {
         private static final int BYTES = 2 * Long.BYTES;
     }
@@ -53,7 +52,7 @@ public record CompareMark(
         }
     }
 
-    /** The mark of a command whose place in its chunk is not known yet. */
+    /** The mark of a command whose offset in its chunk is not known yet. */
     public static CompareMark of(
             String host, Payload compared, Payload written, long origin, long command) {
         ByteBuffer name = digest(host.getBytes(StandardCharsets.UTF_8), new byte[0]);
@@ -78,17 +77,17 @@ public record CompareMark(
         }
     }
 
-    /** The same at another place. */
+    /** A copy with another offset. */
     public CompareMark at(int newOffset) {
         return new CompareMark(newOffset, length, host, operandsHigh, operandsLow, origin, command);
     }
 
-    /** The command that left it. */
+    /** The command that wrote this mark. */
     public Command ofCommand() {
         return new Command(origin, command);
     }
 
-    /** Writes at most {@value #ANSWERED_MAX} commands, behind their count. */
+    /** Writes at most {@value #ANSWERED_MAX} commands, after their count. */
     public static void encodeAnswered(ByteBuf out, List<Command> answered) {
         out.writeInt(answered.size());
         answered.forEach(each -> out.writeLong(each.origin).writeLong(each.number));

@@ -19,7 +19,10 @@ public final class Crc32c {
     /** x to the power of 2 to the power of the index. */
     private static final int[] POWERS = powers();
 
-    /** What so many zeros behind it make of a checksum, for each value of each of its bytes. */
+    /**
+     * Tables that advance a checksum over a sector or a block of zeros, indexed by each of its
+     * bytes.
+     */
     private static final int[] BEFORE_SECTOR = before(Sizes.SECTOR_BYTES);
 
     private static final int[] BEFORE_BLOCK = before(Sizes.BLOCK_BYTES);
@@ -30,14 +33,14 @@ public final class Crc32c {
         return of(CRC.get(), bytes, offset, length);
     }
 
-    /** The same by one's own object: who has many small pieces looks the thread's up once. */
+    /** Uses the caller's instance, so that many small pieces need only one thread-local lookup. */
     static int of(CRC32C crc, byte[] bytes, int offset, int length) {
         crc.reset();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
     }
 
-    /** The calling thread's object. */
+    /** The calling thread's instance. */
     static CRC32C ofThread() {
         return CRC.get();
     }
@@ -51,8 +54,8 @@ public final class Crc32c {
     }
 
     /**
-     * The checksum of two pieces that follow each other, from the checksum of each: that of the
-     * first goes on over so many zeros, to which the second is added.
+     * The checksum of two consecutive pieces, from their checksums: the first is advanced over as
+     * many zeros as the second has bytes, and the second is added.
      */
     public static int combine(int first, int second, int secondBytes) {
         return switch (secondBytes) {
@@ -78,7 +81,7 @@ public final class Crc32c {
         return table;
     }
 
-    /** What a checksum is multiplied with when so many bytes of zeros follow: x^(8 bytes). */
+    /** The factor that advances a checksum over this many zero bytes: x^(8 bytes). */
     private static int zeros(int bytes) {
         int product = ONE;
         for (int left = bytes, power = 3; left != 0; left >>>= 1, power++) {

@@ -15,15 +15,15 @@ public final class DataArea {
     private @Nullable ArrivalSums sums;
     private boolean isSkipped;
 
-    /** The receiver's choice of place; it has room for {@link #length()} bytes from there. */
+    /** Sets the destination, which must hold {@link #length()} bytes from the offset. */
     public void use(byte[] target, int targetOffset) {
         use(target, targetOffset, null);
     }
 
     /**
-     * The same for data that is to be written.
+     * Sets the destination of write data.
      *
-     * @param targetSums the array's, in which the data is noted if it comes with a digest
+     * @param targetSums the array's checksums, updated if the data has a digest
      */
     public void use(byte[] target, int targetOffset, @Nullable ArrivalSums targetSums) {
         array = target;
@@ -32,7 +32,7 @@ public final class DataArea {
         isSkipped = false;
     }
 
-    /** Nobody wants the data: it is read, and checked if it comes with a digest, and not kept. */
+    /** Discards the data: it is read from the socket but not stored. */
     public void skip() {
         use(NONE, 0, null);
         isSkipped = true;
@@ -55,13 +55,13 @@ public final class DataArea {
         return length;
     }
 
-    /** The data's checksum, of one pass that makes all that are needed of it. */
+    /** The data's checksum; the same pass computes its sector checksums. */
     public int checksum() {
         ArrivalSums noted = sums;
         return noted == null ? Crc32c.of(array, offset, length) : noted.add(array, offset, length);
     }
 
-    /** Awaits that many bytes, wherever the receiver wants them. */
+    /** Prepares for a data segment of this length, with no destination yet. */
     public void reset(int bytes) {
         array = NONE;
         offset = 0;

@@ -8,8 +8,8 @@ public final class InitiatorName {
     private InitiatorName() {}
 
     /**
-     * The one spelling of a name, RFC 7143 section 4.2.7 and RFC 3722: lower case, and of letters
-     * that Unicode has several forms of the usual one. Names for NVMe stay letter for letter.
+     * The canonical form of a name, RFC 7143 section 4.2.7 and RFC 3722: lower case and NFKC. NQNs
+     * are left unchanged.
      */
     public static String normalized(String name) {
         if (name.startsWith("nqn.")) {

@@ -1,12 +1,12 @@
 package io.ashlar.common;
 
 /**
- * CRC-32C of parts of an array, as they were when they came from a host or were verified. What is
- * made of these instead of the data finds whatever happened to a byte since. Positions are the
- * array's.
+ * CRC-32C values of parts of an array, computed when the data arrived from a host or was verified.
+ * A checksum derived from these instead of from the data detects any later corruption in memory.
+ * Offsets are relative to the array.
  */
 public sealed interface KnownSums permits ArrivalSums, PieceSums {
-    /** Whether the checksum of that part can be told. */
+    /** Whether the checksum of that part is available. */
     boolean covers(int offset, int bytes);
 
     /** The checksum of a part that is covered. */

@@ -1,18 +1,18 @@
 package io.ashlar.common;
 
 /**
- * Consecutive layers of one volume, of which a reader sees the newest contents of each block
- * (docs/protocol.md, "Layers"). What a volume, a clone or a snapshot shows is a list of them,
- * newest first: where one has nothing, the next one shows.
+ * Consecutive layers of one volume; a read returns the newest version of each block among them
+ * (docs/protocol.md, "Layers"). The contents of a volume, clone or snapshot are a list of spans,
+ * newest first: a block missing from one span is read from the next.
  *
- * <p>What a volume had beyond its end when it was made smaller is not seen any more, however large
- * it is later; so a span may end before its chunks do (ADR 20).
+ * <p>Data beyond the end of a shrunk volume stays hidden even if the volume grows again, so a span
+ * may end before its chunks do (ADR 20).
  *
- * @param volume whose layers they are
- * @param first the oldest, from 1
- * @param last the newest
- * @param endChunk the chunk in which the span ends; nothing of later ones is seen
- * @param endBlock the first block of that chunk that is not seen
+ * @param volume the volume that owns the layers
+ * @param first the oldest layer, from 1
+ * @param last the newest layer
+ * @param endChunk the chunk in which the span ends; later chunks are hidden
+ * @param endBlock the first hidden block of that chunk
  */
 public record LayerSpan(VolumeId volume, long first, long last, long endChunk, int endBlock) {
     public LayerSpan {
@@ -20,18 +20,21 @@ public record LayerSpan(VolumeId volume, long first, long last, long endChunk, i
         Check.argument(endChunk >= 0 && endBlock >= 0, "end at %s, %s", endChunk, endBlock);
     }
 
-    /** All that these layers have. */
+    /** A span without an end. */
     public LayerSpan(VolumeId volume, long first, long last) {
         this(volume, first, last, Long.MAX_VALUE, 0);
     }
 
-    /** The same, of which nothing is seen from this block on. */
+    /** A copy that hides everything from this block on. */
     public LayerSpan until(long chunk, int block) {
         boolean endsBefore = endChunk < chunk || (endChunk == chunk && endBlock <= block);
         return endsBefore ? this : new LayerSpan(volume, first, last, chunk, block);
     }
 
-    /** So many blocks of a chunk are seen, from its first on; more than it has if all are. */
+    /**
+     * The number of visible blocks at the start of a chunk; {@code Integer.MAX_VALUE} if all are
+     * visible.
+     */
     public int seenOf(long chunk) {
         if (chunk == endChunk) {
             return endBlock;
@@ -39,7 +42,7 @@ public record LayerSpan(VolumeId volume, long first, long last, long endChunk, i
         return chunk < endChunk ? Integer.MAX_VALUE : 0;
     }
 
-    /** Whether nothing can lie below it: the first layer of a volume is whole. */
+    /** Whether it includes the base layer, below which there is nothing. */
     public boolean isWhole() {
         return first == ChunkId.FIRST_LAYER;
     }
@@ -48,7 +51,7 @@ public record LayerSpan(VolumeId volume, long first, long last, long endChunk, i
         return chunk.volume().equals(volume) && chunk.layer() >= first && chunk.layer() <= last;
     }
 
-    /** Whether both have a layer. */
+    /** Whether the two spans share a layer. */
     public boolean overlaps(LayerSpan other) {
         return volume.equals(other.volume) && first <= other.last && other.first <= last;
     }

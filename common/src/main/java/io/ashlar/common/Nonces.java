@@ -1,15 +1,15 @@
 package io.ashlar.common;
 
 /**
- * Bytes that nobody can foresee, for challenges. Given, like all randomness, so that tests know
- * what comes; safe for use by any thread.
+ * Unpredictable bytes for challenges. Injected, like all randomness, so that tests are
+ * deterministic. Thread-safe.
  */
 @FunctionalInterface
 public interface Nonces {
-    /** So many fresh bytes, which the caller owns. */
+    /** Returns new random bytes, which the caller owns. */
     byte[] next(int bytes);
 
-    /** The system's, fit for cryptography; it does not wait for entropy once the system is up. */
+    /** The system's cryptographic generator; it does not block once the system has booted. */
     static Nonces system() {
         java.security.SecureRandom random = new java.security.SecureRandom();
         return count -> {

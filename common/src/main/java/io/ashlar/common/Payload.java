@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Data on its way between socket and store: immutable, memory of the heap, no reference count.
- * Whoever makes one hands over the array and never writes to it again.
+ * Data between socket and store: immutable, on the heap, without a reference count. The creator
+ * hands over the array and never writes to it again.
  */
 public final class Payload {
     public static final Payload EMPTY = new Payload(new byte[0], 0, 0, null);
@@ -14,7 +14,7 @@ public final class Payload {
     private final int offset;
     private final int length;
 
-    /** Of the array. */
+    /** Checksums of the array, if known. */
     private final @Nullable KnownSums sums;
 
     private Payload(byte[] array, int offset, int length, @Nullable KnownSums sums) {
@@ -29,12 +29,12 @@ public final class Payload {
         return new Payload(array, 0, array.length, null);
     }
 
-    /** The same with what is known of the array's contents, if anything is. */
+    /** Takes the array over together with its checksums, if known. */
     public static Payload of(byte[] array, @Nullable KnownSums sums) {
         return new Payload(array, 0, array.length, sums);
     }
 
-    /** This with what is known of its array. */
+    /** A copy with these checksums of its array. */
     public Payload with(KnownSums known) {
         return new Payload(array, offset, length, known);
     }
@@ -43,7 +43,6 @@ public final class Payload {
         return new Payload(new byte[length], 0, length, null);
     }
 
-    /** Bytes. */
     public int length() {
         return length;
     }
@@ -68,7 +67,7 @@ public final class Payload {
         return new Payload(array, offset + from, bytes, sums);
     }
 
-    /** This, again and again; {@code bytes} is a multiple of its length. */
+    /** This payload repeated to fill {@code bytes}, a multiple of its length. */
     public Payload repeated(int bytes) {
         Check.argument(
                 length > 0 && bytes % length == 0, "%s bytes of pieces of %s", bytes, length);
@@ -112,8 +111,8 @@ public final class Payload {
     }
 
     /**
-     * What {@link #crc32c} was when the data came or was verified, if that is known, else what it
-     * is. For checksums and digests that data is given on its way; who verifies wants the other.
+     * The CRC-32C computed when the data arrived or was verified, if known; otherwise computes it.
+     * Use this for outgoing checksums and digests, and {@link #crc32c} for verification.
      */
     public int knownCrc32c(int from, int bytes) {
         KnownSums known = sums;

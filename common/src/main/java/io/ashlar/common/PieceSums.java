@@ -1,8 +1,8 @@
 package io.ashlar.common;
 
 /**
- * Checksums of data that was read: one for each piece of it that lies in one 4 KiB block of its
- * volume, as they are stored and travel.
+ * Checksums of read data, one per 4 KiB block of the volume that it touches, as they are stored and
+ * sent between nodes.
  */
 public final class PieceSums implements KnownSums {
     private final int start;
@@ -17,7 +17,7 @@ public final class PieceSums implements KnownSums {
      * @param offset of the data in the array
      * @param length of the data, bytes
      * @param position of the data on the volume, bytes
-     * @param sums given away
+     * @param sums owned by this object afterwards
      */
     public PieceSums(int offset, int length, long position, int[] sums) {
         this.start = offset;

@@ -1,8 +1,8 @@
 package io.ashlar.common;
 
 /**
- * One process that plays a node. The incarnation changes at every start; what another incarnation
- * of the same node sends does not count (docs/protocol.md, "Members").
+ * One process of a node. The incarnation changes at every start; messages from another incarnation
+ * of the same node are ignored (docs/protocol.md, "Members").
  */
 public record ProcessId(NodeId node, long incarnation) implements Comparable<ProcessId> {
     @Override

@@ -1,6 +1,6 @@
 package io.ashlar.common;
 
-/** Randomness, given to whoever needs it, so that a simulation can seed it. Not for secrets. */
+/** Injected randomness, so that the simulation can seed it. Not for secrets. */
 public interface RandomSource {
     /** Uniform over all longs. */
     long nextLong();

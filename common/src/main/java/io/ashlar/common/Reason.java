@@ -7,11 +7,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 
-/** Why something could not be read, written or reached, in words for people. */
+/** Describes an I/O or network error in a message for the user. */
 public final class Reason {
     private Reason() {}
 
-    /** Without the names of Java's classes. */
+    /** The description contains no Java class names. */
     public static String of(Exception e) {
         String message = e.getMessage();
         return switch (e) {
@@ -20,7 +20,7 @@ public final class Reason {
             case FileSystemException known when known.getReason() != null -> known.getReason();
             case ConnectException _ -> "connection refused";
             case IOException _ when message != null -> message;
-            // Such as ClosedChannelException: its name is all that it tells.
+            // For example ClosedChannelException, which has no message.
             default ->
                     e.getClass()
                             .getSimpleName()

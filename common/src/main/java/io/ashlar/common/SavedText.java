@@ -6,11 +6,11 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text of a file that people write, in whatever way their editor saved it: with a byte order mark,
- * as UTF-16, in the letters of an old Windows, with the line ends of any system.
+ * Decodes a text file however the user's editor saved it: with a byte order mark, as UTF-16 or
+ * Windows-1252, with any line ending.
  */
 public final class SavedText {
-    /** Latin letters of Windows, which has more of them than ISO 8859-1 and the same places. */
+    /** Windows-1252, a superset of the printable characters of ISO 8859-1. */
     private static final Charset OLD_WINDOWS = Charset.forName("windows-1252");
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -45,7 +45,10 @@ public final class SavedText {
         return bytes.length >= 2 && (bytes[0] & 0xFF) == first && (bytes[1] & 0xFF) == second;
     }
 
-    /** UTF-16 without its mark: of two bytes of a Latin letter this one is 0, the other is not. */
+    /**
+     * Detects UTF-16 without a byte order mark: in a Latin character, this byte is 0 and the other
+     * is not.
+     */
     private static boolean hasZeros(byte[] bytes, int which) {
         return bytes.length >= 4
                 && bytes[which] == 0

@@ -5,8 +5,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * Bytes that must not be seen. What prints it, by intention or as a part of something else, gets
- * stars; comparing two takes as long whether they differ early or late. Immutable; for any thread.
+ * Secret bytes. {@code toString} prints asterisks, and comparison takes constant time. Immutable
+ * and thread-safe.
  */
 public final class Secret {
     private final byte[] bytes;

@@ -19,7 +19,7 @@ public interface Shard extends Executor {
      */
     Cancellable schedule(long delayNanos, Runnable task);
 
-    /** Takes back what was scheduled. */
+    /** Cancels a scheduled task. */
     interface Cancellable {
         void cancel();
     }

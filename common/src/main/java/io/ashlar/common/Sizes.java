@@ -5,13 +5,13 @@ public final class Sizes {
     /** The unit of checksum and of copy-on-write, in bytes. */
     public static final int BLOCK_BYTES = 4096;
 
-    /** The finest unit of hosts, in bytes. */
+    /** The smallest unit of host I/O, in bytes. */
     public static final int SECTOR_BYTES = 512;
 
     /** Smallest chunk, in bytes. */
     public static final int CHUNK_BYTES_MIN = 64 * 1024;
 
-    /** A chunk unless the volume says otherwise, in bytes. */
+    /** Default chunk size, in bytes. */
     public static final int CHUNK_BYTES_DEFAULT = 4 * 1024 * 1024;
 
     /** Largest chunk, in bytes. */

@@ -9,41 +9,40 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Where hosts' reads and writes have spent their time in this process, by volume, since it was
- * started. A command is measured at each node that has a part in it, each for its own span; who
- * adds the nodes' sums sees its whole way. Safe for use by any thread.
+ * Cumulative time that hosts' reads and writes have spent in each stage in this process, per
+ * volume. Each node measures its own stages of a command, so the sum over all nodes covers the
+ * whole path. Thread-safe.
  */
 public final class StageTimes {
     /**
-     * What is measured. Each but the first lies within the one before, the last two side by side.
+     * The measured stages. From {@code INGRESS} on, each is nested in the previous one; the last
+     * two are siblings.
      */
     public enum Span {
-        /** Until all that a host writes had come. */
+        /** Until all write data had arrived from the host. */
         HOST_DATA,
-        /**
-         * From then, or from when a read came, until the answer: at the node that the host asked.
-         */
+        /** At the ingress: from then, or from the arrival of a read, until the response. */
         INGRESS,
         /** At the volume's owner. */
         OWNER,
-        /** From when the owner asked a placement group until that had answered. */
+        /** From the owner's request to a placement group until its reply. */
         GROUP_ASKED,
-        /** At the member of the group that did it. */
+        /** At the group member that executed it. */
         GROUP,
         /** At its device. */
         DEVICE,
-        /** Of a write: from then until all other members had it. */
+        /** For a write: from then until all backups had stored it. */
         COPIES
     }
 
-    /** Of a span: how many reads, their nanoseconds, and the same of writes. */
+    /** Per span: read count, read nanoseconds, write count, write nanoseconds. */
     public static final int SUMS_PER_SPAN = 4;
 
     private static final int SPANS = Span.values().length;
 
     private final ConcurrentHashMap<VolumeId, LongAdder[]> byVolume = new ConcurrentHashMap<>();
 
-    /** One part of a command took so long. */
+    /** Records the duration of one stage of a command. */
     public void add(VolumeId volume, boolean isRead, Span span, long nanos) {
         LongAdder[] sums = byVolume.get(volume);
         if (sums == null) {
@@ -63,9 +62,9 @@ public final class StageTimes {
     }
 
     /**
-     * All up to now: {@link #SUMS_PER_SPAN} numbers for each span, in order.
+     * The totals so far: {@link #SUMS_PER_SPAN} numbers for each span, in order.
      *
-     * @param volumes those that there are; the others are forgotten
+     * @param volumes the existing volumes; the totals of all others are dropped
      */
     public SortedMap<VolumeId, List<Long>> sample(Set<VolumeId> volumes) {
         byVolume.keySet().retainAll(volumes);

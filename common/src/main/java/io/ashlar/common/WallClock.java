@@ -1,15 +1,15 @@
 package io.ashlar.common;
 
 /**
- * The time of day, which people and hosts are told. It may jump, so nothing is measured by it: see
- * {@link Clock}. Safe for use by any thread.
+ * The time of day, as reported to users and hosts. It may jump, so durations use {@link Clock}
+ * instead. Thread-safe.
  */
 @FunctionalInterface
 public interface WallClock {
     /** Milliseconds since 1970-01-01, UTC. */
     long millis();
 
-    /** The machine's. */
+    /** The system clock. */
     static WallClock system() {
         return System::currentTimeMillis;
     }

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
 /**
- * Pieces of our own binary formats. Every read checks the length that it is told against what
- * remains and a limit.
+ * Primitives of Ashlar's binary formats. Every read validates a declared length against the
+ * remaining bytes and a limit.
  */
 public final class Wire {
     private Wire() {}

@@ -1,6 +1,6 @@
 /**
- * What every module shares: ids, sizes, checksums, time, randomness, shards. It holds no logic of
- * the product.
+ * Shared by all modules: ids, sizes, checksums, time, randomness and shards. It has no storage
+ * logic.
  */
 @NullMarked
 package io.ashlar.common;

@@ -3,19 +3,18 @@ package io.ashlar.iscsi;
 import io.ashlar.common.Check;
 
 /**
- * Bounds of an iSCSI target.
+ * The limits of an iSCSI target. A source is an IPv4 address or an IPv6 /64 subnet.
  *
- * @param connectionsMax open connections of the node; three quarters of them may be from one IPv4
- *     address or IPv6 subnet of 64 bits
- * @param halfOpenMax connections that may be in login at once
- * @param halfOpenPerSourceMax the same from one IPv4 address or IPv6 subnet of 64 bits
- * @param commandWindow commands in progress of one session, a power of two
- * @param inFlightBytesMax data of commands in progress of one connection, bytes; others wait
- * @param nodeInFlightBytesMax the same over all sessions, bytes, of which each may hold half as
- *     much as is left; others get TASK SET FULL
- * @param loginSeconds how long a login may take, and how long its first request may be in coming
- * @param idleSeconds silence after which an initiator is asked for a sign of life
- * @param answerSeconds how long it has to give one before its session ends
+ * @param connectionsMax open connections per node; one source may have three quarters of them
+ * @param halfOpenMax connections in the login phase
+ * @param halfOpenPerSourceMax connections in the login phase per source
+ * @param commandWindow outstanding commands per session; a power of two
+ * @param inFlightBytesMax in-flight command data per connection; further commands wait
+ * @param nodeInFlightBytesMax in-flight command data over all sessions, each of which may hold half
+ *     as much as remains free; further commands get TASK SET FULL
+ * @param loginSeconds the timeout for a login, and for its first request to arrive
+ * @param idleSeconds the idle time after which an initiator is pinged
+ * @param answerSeconds the timeout for its reply, after which the session is closed
  */
 public record IscsiLimits(
         int connectionsMax,
@@ -27,7 +26,7 @@ public record IscsiLimits(
         int loginSeconds,
         int idleSeconds,
         int answerSeconds) {
-    /** What a node uses unless it is told otherwise. */
+    /** The defaults. */
     public static final IscsiLimits DEFAULT =
             new IscsiLimits(1024, 128, 64, 64, 16 * 1024 * 1024, 512 * 1024 * 1024, 10, 10, 10);
 

@@ -42,7 +42,7 @@ public final class IscsiTarget implements AutoCloseable {
         this.target = target;
     }
 
-    /** The same as the only front end of the node. */
+    /** Starts a target with its own memory budget. */
     public static IscsiTarget start(
             IscsiTargetConfig config, VolumeService volumes, TransportLoops loops) {
         return start(
@@ -50,11 +50,10 @@ public final class IscsiTarget implements AutoCloseable {
     }
 
     /**
-     * Binds the portals and serves; logins are refused as long as the volumes are not ready.
+     * Binds the portals and starts serving. Logins are rejected until the volumes are ready.
      *
-     * @param budget of all front ends of the node
-     * @throws IllegalStateException if an address cannot be bound; the message names it and says
-     *     what to do
+     * @param budget shared by all of the node's front ends
+     * @throws IllegalStateException if an address cannot be bound, with the remedy
      */
     public static IscsiTarget start(
             IscsiTargetConfig config,
@@ -101,7 +100,7 @@ public final class IscsiTarget implements AutoCloseable {
         return server.addresses().getFirst();
     }
 
-    /** The normal sessions that hosts have now, in no order. */
+    /** Returns the current normal sessions, in no particular order. */
     public List<AssociationId> associations() {
         NodeId node = target.volumes().localNode();
         return target.sessions().identities().stream()
@@ -109,7 +108,10 @@ public final class IscsiTarget implements AutoCloseable {
                 .toList();
     }
 
-    /** Stops listening and ends all sessions, which are told. The loops go on. */
+    /**
+     * Stops listening, and closes all sessions after notifying their initiators. The loops keep
+     * running.
+     */
     @Override
     public void close() {
         server.close();

@@ -5,12 +5,12 @@ import java.net.InetSocketAddress;
 import java.util.List;
 
 /**
- * How a node serves iSCSI.
+ * A node's iSCSI configuration.
  *
- * @param portals where to listen, as one portal group; port 0 lets the system choose
- * @param targetName IQN of the target, the same on every node: {@code
- *     iqn.2026-11.io.ashlar:<cluster id>}
- * @param limits bounds of memory and time
+ * @param portals the listen addresses, which form one portal group; port 0 picks a free port
+ * @param targetName the target's IQN, equal on every node: {@code iqn.2026-11.io.ashlar:<cluster
+ *     id>}
+ * @param limits memory limits and timeouts
  */
 public record IscsiTargetConfig(
         List<InetSocketAddress> portals, String targetName, IscsiLimits limits) {
@@ -20,7 +20,7 @@ public record IscsiTargetConfig(
         Check.argument(!portals.isEmpty(), "a target needs a portal");
         Check.argument(
                 targetName.startsWith("iqn.") && targetName.length() <= 223,
-                "target name %s is no IQN of at most 223 characters",
+                "target name %s is not an IQN of at most 223 characters",
                 targetName);
     }
 }

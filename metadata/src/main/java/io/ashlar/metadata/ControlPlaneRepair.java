@@ -27,15 +27,15 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What a rejoin and a recovery need of the control plane outside a {@link MetadataServer}: this
- * node's stored log, and the other nodes' engines. Everything blocks.
+ * The control plane operations that a rejoin or recovery needs without a {@link MetadataServer}:
+ * reading this node's stored log, and querying other nodes. All methods block.
  */
 public final class ControlPlaneRepair {
     private final MetadataConfig config;
     private final Set<String> revokedKeys;
 
     /**
-     * @param revokedKeys of nodes whose answers do not count
+     * @param revokedKeys keys of nodes whose replies are ignored
      */
     public ControlPlaneRepair(MetadataConfig config, Collection<String> revokedKeys) {
         this.config = config;
@@ -94,7 +94,7 @@ public final class ControlPlaneRepair {
                 ByteBufUtil.getBytes(snapshot));
     }
 
-    /** Those of these nodes that answer, by their generation. */
+    /** The responding nodes, grouped by generation. */
     public NavigableMap<Long, List<Voter>> generationsOf(Collection<Voter> peers) {
         TreeMap<Long, List<Voter>> generations = new TreeMap<>();
         new RemoteLog(engine(0))

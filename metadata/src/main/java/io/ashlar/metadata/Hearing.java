@@ -8,30 +8,30 @@ import java.util.Collection;
 import java.util.function.Predicate;
 
 /**
- * Who may judge others. A node that hears no majority of those who vote is <em>deaf</em>: what it
- * takes for the silence of others is more likely its own fault. So it takes nobody out, asks for no
- * lead and moves no volume; and it tells the others, to whom it counts as silent, although they
- * hear it. Else a node that can speak and not hear would keep what it serves, which nobody can
- * reach, and take the healthy ones out.
+ * Detects that a node is <em>isolated</em>: it receives from no majority of the voters, so the
+ * failures that it observes are more likely its own. An isolated node removes no members, requests
+ * no takeover and moves no volume. It also reports its state to the others, which then treat it as
+ * unresponsive although they receive from it. Otherwise a node that can send but not receive would
+ * keep its groups and volumes, unreachable, and remove the healthy members.
  *
- * <p>Where no majority is heard by anybody nothing can be decided anyhow. It takes no part in
- * safety.
+ * <p>If no node receives from a majority, nothing can be committed anyway. Safety does not depend
+ * on this class.
  */
 public final class Hearing {
     private Hearing() {}
 
     /**
-     * Whether a node is deaf.
+     * Whether a node is isolated.
      *
-     * @param voters as far as is known; nobody is deaf while none are
-     * @param hears whether a node has answered this one lately
+     * @param voters as far as known; with none, no node is isolated
+     * @param hears whether a node has responded to this one recently
      */
     public static boolean isDeaf(Collection<NodeId> voters, NodeId self, Predicate<NodeId> hears) {
         long heard = voters.stream().filter(node -> node.equals(self) || hears.test(node)).count();
         return 2 * heard <= voters.size() && !voters.isEmpty();
     }
 
-    /** The same, where processes are heard: a node's is the one that is registered. */
+    /** As above, judging each node by its registered process. */
     public static boolean isDeaf(MetadataClient metadata, NodeId self, Predicate<ProcessId> hears) {
         ControlState state = metadata.state();
         return isDeaf(

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public interface MetadataClient {
     /**
      * The replicated view: the newest state that this node has applied. It may lag behind the
-     * cluster, never go back.
+     * cluster, but never goes back.
      */
     ControlState state();
 
@@ -29,12 +29,12 @@ public interface MetadataClient {
 
     /**
      * Submits a command; it is applied at most once, however often the engine repeats it. When the
-     * outcome is Applied or Rejected, {@link #state} has reached its index. Commands that are under
-     * way together have no order.
+     * outcome is Applied or Rejected, {@link #state} has reached its index. Concurrent commands
+     * have no defined order.
      *
      * <p>Unknown comes after about ten seconds without a leader, or when this node has fallen far
      * behind. The command may have been applied, and still may be until a later one of this node
-     * is; so look at the state, and submit anew what is still wanted.
+     * is; so check the state, and resubmit if the change is still needed.
      */
     void submit(Command command, Executor executor, Consumer<Outcome> done);
 
@@ -44,22 +44,19 @@ public interface MetadataClient {
      */
     void readBarrier(Executor executor, Consumer<Long> done);
 
-    /**
-     * Whether the engine has heard of a leader lately; false on a node that lost touch with the
-     * cluster.
-     */
+    /** Whether the engine has had recent contact with a leader. */
     boolean isInTouch();
 
     /**
-     * Whether this node's engine leads now. For work that one node should do; nothing may depend on
+     * Whether this node is the Raft leader. For work that one node should do; nothing may depend on
      * it for safety.
      */
     boolean isLeader();
 
     /**
-     * Whether a node follows the log, as far as this one can tell: the node that leads knows who
-     * has confirmed nothing lately, all others say yes. A node may answer everybody and still know
-     * nothing new; such a one is not fit to own, lead or hold anything.
+     * Whether a node is replicating the log. Only the leader knows which nodes have acknowledged
+     * nothing recently; on all others this is true. A node can respond to every peer and still have
+     * a stale view, which makes it unfit to be an owner, primary or member.
      */
     default boolean isFollowing(NodeId node) {
         return true;
@@ -73,6 +70,6 @@ public interface MetadataClient {
         return false;
     }
 
-    /** The nodes that vote, as this node's engine knows; none before it knows. */
+    /** The voters known to this node's engine; empty until it knows them. */
     List<NodeId> voters();
 }

@@ -14,21 +14,21 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * What a node's part in the control plane is started with.
+ * Configuration of a node's control plane replica.
  *
  * @param node this node
  * @param clusterId the cluster; data of another one is refused
  * @param directory for log, vote and snapshots; nothing else may be in it
  * @param raftAddress where this node's engine listens, {@code host:port}; that of its entry in
  *     {@code voters} if it has one
- * @param voters of a new cluster, the same list on each of them. Later the log says who votes. A
- *     node that is not among them starts without a vote and waits to be added
+ * @param voters of a new cluster, the same list on each of them. Later the log defines the voters.
+ *     A node that is not among them starts without a vote and waits to be added
  * @param bootstrap whether an empty directory is that of a first voter of a new cluster. Without it
  *     a voter with an empty directory is refused, since it may have lost its vote
  * @param bootId of the host's kernel
  * @param timing see there; {@link Timing#DEFAULT} in production
- * @param halted told once, with the reason, when the engine has stopped for good. It must end the
- *     process: what lives on would serve an ever older view
+ * @param halted called once, with the reason, when the engine has stopped permanently. It must end
+ *     the process, which would otherwise serve an increasingly stale view
  * @param credentials for mutual TLS; empty if the cluster is open
  */
 public record MetadataConfig(
@@ -46,7 +46,7 @@ public record MetadataConfig(
         voters = List.copyOf(voters);
     }
 
-    /** Of an open cluster. */
+    /** For a cluster without TLS. */
     public MetadataConfig(
             NodeId node,
             UUID clusterId,
@@ -71,14 +71,14 @@ public record MetadataConfig(
     }
 
     /**
-     * Times and thresholds.
+     * Timeouts and thresholds.
      *
-     * @param electionMin a follower that heard nothing for so long asks for votes, at the earliest
-     * @param electionMax at the latest
-     * @param commandTimeout after so long the outcome of a command is unknown
+     * @param electionMin lower bound of the election timeout
+     * @param electionMax its upper bound
+     * @param commandTimeout after which a command's outcome is unknown
      * @param snapshotEntries log entries between snapshots
-     * @param keepEntries log entries that stay when the log is purged after a snapshot, so that a
-     *     short absence needs no snapshot
+     * @param keepEntries log entries kept when the log is purged after a snapshot, so that a short
+     *     absence needs no snapshot transfer
      */
     public record Timing(
             Duration electionMin,
@@ -95,7 +95,7 @@ public record MetadataConfig(
                         10_000);
     }
 
-    /** The same for a node that starts without a vote, and asks these voters to take it in. */
+    /** A copy for a node that starts without a vote and joins through these voters. */
     public MetadataConfig joining(List<Voter> others) {
         return new MetadataConfig(
                 node,

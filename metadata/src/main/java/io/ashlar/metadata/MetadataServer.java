@@ -59,7 +59,7 @@ public final class MetadataServer implements AutoCloseable {
     private volatile @Nullable SortedMap<NodeId, NodeRecord> told;
 
     /**
-     * Starts it. The state is that of the newest snapshot at first; a {@link
+     * Starts the server. The state is that of the newest snapshot at first; a {@link
      * MetadataClient#readBarrier} says when it has caught up.
      *
      * @throws io.ashlar.metadata.engine.EngineException if it must not start: the directory belongs
@@ -71,7 +71,8 @@ public final class MetadataServer implements AutoCloseable {
     }
 
     /**
-     * The same in a {@linkplain io.ashlar.metadata.engine.Generation generation} of the cluster.
+     * Starts the server in a given {@linkplain io.ashlar.metadata.engine.Generation generation} of
+     * the cluster.
      */
     public static MetadataServer start(MetadataConfig config, long generation) {
         return new MetadataServer(config, generation);
@@ -120,8 +121,9 @@ public final class MetadataServer implements AutoCloseable {
     }
 
     /**
-     * Those of the newest state, if any may have changed. Where nodes are now has to be in a
-     * snapshot: after a restart of all nodes a log is read only once they have found each other.
+     * Passes the newest state's Raft addresses to the engine if they may have changed. A changed
+     * address must be in a snapshot: after all nodes restart, the log is replayed only once they
+     * have reached each other.
      */
     private void tellAddresses() {
         SortedMap<NodeId, NodeRecord> nodes = watchers.state().nodes();
@@ -157,24 +159,24 @@ public final class MetadataServer implements AutoCloseable {
         return engine.status();
     }
 
-    /** Whether the view stands still while the cluster goes on. */
+    /** Whether the view has stalled while the cluster advances. */
     public boolean isStale() {
         return engine.isStale();
     }
 
     /**
-     * Replaces the voters, one node more, less or another at a time. A node that is added must run
-     * and follow, or have an empty directory.
+     * Replaces the voters, adding, removing or replacing one at a time. An added node must be
+     * running as a listener, or have an empty directory.
      *
      * @param expected the present voters, as {@link #status} gives them
-     * @param leaving nodes that do not even follow any more
+     * @param leaving nodes to remove as listeners too
      */
     public CompletableFuture<Void> changeVoters(
             List<Voter> expected, List<Voter> voters, Set<NodeId> leaving) {
         return engine.changeVoters(expected, voters, leaving);
     }
 
-    /** Has this node follow without a vote; to be called once, by a node that was given none. */
+    /** Joins as a non-voting listener; call once, on a node that has no vote. */
     public void follow() {
         engine.follow();
     }
@@ -184,7 +186,7 @@ public final class MetadataServer implements AutoCloseable {
         return engine.transferLeadership(to);
     }
 
-    /** Gives up the lead, if this node has it and is not the only voter. Does not block. */
+    /** Steps down if this node is the leader and not the only voter. Does not block. */
     public void stepDown() {
         engine.stepDown();
     }
@@ -208,7 +210,10 @@ public final class MetadataServer implements AutoCloseable {
         barriers.close();
     }
 
-    /** What the engine drives. Its thread applies; everybody else sees what was published. */
+    /**
+     * The engine's state machine. Its thread applies entries; other threads see only published
+     * states.
+     */
     private final class Machine implements ReplicatedStateMachine {
         @Override
         public void check(ByteBuffer entry) {
@@ -306,7 +311,7 @@ public final class MetadataServer implements AutoCloseable {
         try {
             timer.schedule(task, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            // The node is shutting down; close() tells everybody.
+            // The node is shutting down; close() fails all pending requests.
         }
     }
 }

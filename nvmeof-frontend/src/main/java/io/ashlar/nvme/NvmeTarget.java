@@ -9,6 +9,7 @@ import io.ashlar.nvme.transport.NvmeServer;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.transport.FrontEndServer;
 import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
@@ -35,11 +36,11 @@ public final class NvmeTarget implements AutoCloseable {
     private static final int CONNECT_SECONDS = 10;
     private static final String REVISION = "0.1";
 
-    private final NvmeServer queues;
-    private final NvmeServer discovery;
+    private final FrontEndServer queues;
+    private final FrontEndServer discovery;
     private final Controllers controllers;
 
-    private NvmeTarget(NvmeServer queues, NvmeServer discovery, Controllers controllers) {
+    private NvmeTarget(FrontEndServer queues, FrontEndServer discovery, Controllers controllers) {
         this.queues = queues;
         this.discovery = discovery;
         this.controllers = controllers;
@@ -77,7 +78,7 @@ public final class NvmeTarget implements AutoCloseable {
                         Nonces.system());
         Places places = places(config.connectionsMax());
         Places halfOpen = places(Math.max(1, config.connectionsMax() / 2));
-        NvmeServer queues =
+        FrontEndServer queues =
                 NvmeServer.start(loops, config.portals(), target, false, places, halfOpen);
         try {
             return new NvmeTarget(
@@ -99,22 +100,22 @@ public final class NvmeTarget implements AutoCloseable {
         return queues.addresses();
     }
 
-    /** The same for discovery. */
+    /** Where discovery is served. */
     public List<InetSocketAddress> discoveryAddresses() {
         return discovery.addresses();
     }
 
-    /** Controllers that hosts have now, those for discovery included. */
+    /** The number of open controllers, including discovery controllers. */
     public int controllerCount() {
         return controllers.size();
     }
 
-    /** The I/O controllers that hosts have now, in no order. */
+    /** The open I/O controllers, in no order. */
     public List<AssociationId> associations() {
         return controllers.associations();
     }
 
-    /** Stops listening and ends all controllers. The loops go on. */
+    /** Stops listening and ends all controllers. The event loops keep running. */
     @Override
     public void close() {
         discovery.close();

@@ -25,7 +25,7 @@ public record NvmeTargetConfig(
 
     public static final int DISCOVERY_PORT = 8009;
 
-    /** Connections that a node takes if it has enough file descriptors. */
+    /** Connection limit of a node that has enough file descriptors. */
     public static final int CONNECTIONS_MAX = 4096;
 
     public NvmeTargetConfig {

@@ -55,12 +55,12 @@ public final class ClusterTrust extends X509ExtendedTrustManager {
         return new ClusterTrust(caFingerprint, null, Membership.ANY, _ -> {});
     }
 
-    /** The same, but refuses a server that is not a member. */
+    /** A copy that refuses a server that is not a member. */
     public ClusterTrust withServersIn(Membership members) {
         return new ClusterTrust(caFingerprint, ca, members, onRefusal);
     }
 
-    /** The same, but reports each refusal, for servers that do not log failed handshakes. */
+    /** A copy that reports each refusal, for servers that do not log failed handshakes. */
     public ClusterTrust reporting(Consumer<String> refusals) {
         return new ClusterTrust(caFingerprint, ca, membership, refusals);
     }

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * Whom a node certificate names. Its subject is {@code CN=nodeID,O=CLUSTER}.
+ * The identity in a node certificate. Its subject is {@code CN=nodeID,O=CLUSTER}.
  *
  * @param key SHA-256 of the public key, which stays the same when the certificate is renewed
  */

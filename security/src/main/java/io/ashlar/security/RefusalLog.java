@@ -12,7 +12,7 @@ public final class RefusalLog implements Consumer<String> {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Different reasons per minute, so that a stranger cannot fill the log. */
+    /** Different reasons per minute, so that an unauthenticated peer cannot fill the log. */
     private static final int REASONS_MAX = 64;
 
     private final String port;

@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must become of a cluster in which nothing is broken any more: it is whole again within a
- * time, answers everything, and holds what it promised.
+ * Checks a cluster after all faults have ended: it must regain full redundancy in time, answer all
+ * requests, and have all acknowledged data.
  */
 final class Convergence {
     private static final long SETTLING_NANOS = SimWorld.SECOND;
@@ -34,7 +34,7 @@ final class Convergence {
         this.cluster = cluster;
     }
 
-    /** Whether every group is whole, every view new, and every volume served. */
+    /** Whether every group is fully in sync, every view is current, and every volume is served. */
     private boolean isConverged() {
         ControlState newest = cluster.log().newest();
         for (PgConfig config : newest.placementGroups().values()) {
@@ -63,7 +63,7 @@ final class Convergence {
                 || cluster.volumes().stream().allMatch(v -> readyOwner(v) != null);
     }
 
-    /** Whether there still is anything of a pool that was deleted. */
+    /** Whether any disk still has a group of a deleted pool. */
     private boolean hasDeletedGroups(ControlState newest) {
         for (SimNode node : cluster.simNodes()) {
             for (SimDisk disk : node.disks()) {
@@ -76,12 +76,12 @@ final class Convergence {
         return false;
     }
 
-    /** Whether nodes that are no part of a group have given its space back. */
+    /** Whether all non-members have dropped their replicas of a group. */
     private boolean isNowhereElse(PgConfig config) {
         for (SimNode node : cluster.simNodes()) {
             if (!config.members().containsKey(node.id())) {
                 for (SimDisk disk : node.disks()) {
-                    // what is on a failed disk nobody can erase
+                    // a failed disk cannot be erased
                     if (!disk.hasFailed() && !disk.digests(config.id()).isEmpty()) {
                         return false;
                     }
@@ -114,7 +114,7 @@ final class Convergence {
         return count;
     }
 
-    /** Waits until the cluster is whole; within the budget it must be. */
+    /** Waits for convergence, and fails if it exceeds the budget. */
     void await(long budgetNanos) {
         if (!cluster.world().runUntil(this::isConverged, budgetNanos)) {
             throw new Violation(
@@ -135,12 +135,12 @@ final class Convergence {
         }
     }
 
-    /** Scrubs everything, until no group has anything left to mend. */
+    /** Scrubs all groups until nothing is left to repair. */
     void scrubEverything(long budgetNanos) {
         for (SimNode node : cluster.simNodes()) {
             SimNode.Life life = node.life();
             if (life != null && life.program().scrubs().isEmpty()) {
-                return; // its program knows no scrub
+                return; // this program has no scrub
             }
         }
         Map<PgId, PgConfig> before;
@@ -150,12 +150,12 @@ final class Convergence {
             if (!cluster.world().runUntil(() -> isScrubbed(job), budgetNanos)) {
                 throw new Violation("liveness", "scrubs do not end: " + describe());
             }
-            // Who became a member meanwhile was not looked at in whole.
+            // A member that joined in the meantime was not fully scrubbed.
         } while (!cluster.log().newest().placementGroups().equals(before));
         cluster.invariants().checkScrubbed();
     }
 
-    /** Whether every group has had its pass: the rest is the control loop's, where one runs. */
+    /** Whether every group has been scrubbed; the control loop, if one runs, then ends the job. */
     private boolean isScrubbed(long id) {
         JobRecord job = cluster.log().newest().jobs().all().get(id);
         return job == null || job.left().isEmpty();
@@ -189,7 +189,7 @@ final class Convergence {
                 });
         // Marks of comparisons are settled by entries that no host waits for.
         cluster.world().runUntil(() -> false, SETTLING_NANOS);
-        // The cluster trims what nobody shows: what is on its way now arrives, or is sent again.
+        // The cluster trims unreferenced blocks: wait until those entries have reached all members.
         if (!cluster.world().runUntil(this::isLevel, budgetNanos)) {
             throw new Violation("liveness", "members do not get all entries: " + describe());
         }
@@ -214,18 +214,18 @@ final class Convergence {
         return true;
     }
 
-    /** Without snapshots there is one copy of each block, which is what the volume shows. */
+    /** Without snapshots, only the version of each block that the volume reads may remain. */
     void reclaimEverything(long budgetNanos) {
         cluster.grafter().ifPresent(CloneWorkload::deleteAll);
         cluster.photographer()
                 .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);
         if (!cluster.world().runUntil(() -> unreclaimed().isEmpty(), budgetNanos)) {
             throw new Violation(
-                    "space", "what nobody shows any more stays: " + unreclaimed() + describe());
+                    "space", "unreferenced blocks remain: " + unreclaimed() + describe());
         }
     }
 
-    /** Chunks of the first replica that has anything which nobody shows; empty if none has. */
+    /** The chunks of the first replica that has unreferenced blocks; empty if none has. */
     private String unreclaimed() {
         ControlState newest = cluster.log().newest();
         for (PgConfig config : newest.placementGroups().values()) {
@@ -258,7 +258,7 @@ final class Convergence {
 
     private void readByOwners(long budgetNanos) {
         for (VolumeId volume : cluster.volumes()) {
-            // A command to move it may be applied at any time, if it was late: then once more.
+            // A delayed move command may be applied at any time; then the read is repeated.
             boolean[] done = new boolean[1];
             long[] askedEpoch = new long[1];
             boolean read =
@@ -286,7 +286,7 @@ final class Convergence {
         return record == null ? 0 : record.accessEpoch();
     }
 
-    /** The state of things in a few lines. */
+    /** A short description of the cluster's state. */
     private String describe() {
         StringBuilder text = new StringBuilder();
         ControlState newest = cluster.log().newest();

@@ -18,9 +18,9 @@ public final class Cores {
     private Cores() {}
 
     /**
-     * Works on the pieces; the first failure, in their order, is thrown and ends the rest.
+     * Processes the pieces; the first failure in their order is thrown and cancels the rest.
      *
-     * @param pieces asked for a little ahead of the work
+     * @param pieces consumed slightly ahead of the work
      */
     public static <T, R> void inOrder(
             Iterator<T> pieces, Function<T, R> work, Consumer<R> results) {

@@ -20,16 +20,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What owners of volumes may say and do (docs/protocol.md, "Rules of volumes"), as it shows on the
- * wires: long before chance brings a host that is hurt by it. It knows the newest state of the
- * control log at every message, which no node does.
+ * Checks the owners' messages against docs/protocol.md, "Rules of volumes", which finds violations
+ * long before one happens to affect a host. Unlike any node, it knows the newest state of the
+ * control log at every message.
  *
  * <ul>
- *   <li>H1: what an owner handed over is all there is to know. Once it has sent it, and the volume
- *       has moved by that, it issues nothing more.
- *   <li>H2: a fence certificate is whole: every placement group has confirmed, and tickets of
- *       before are taken only from an owner that moved the volume itself.
- *   <li>H3: an abort or reset is answered by a process that was the owner after it was asked.
+ *   <li>H1: a handover is complete. After an owner has sent it and the volume has moved, that owner
+ *       issues no more requests.
+ *   <li>H2: a fence certificate is complete: every placement group has confirmed, and earlier
+ *       tickets are accepted only from an owner that moved the volume itself.
+ *   <li>H3: an abort or reset is answered by a process that was the owner after it was requested.
  * </ul>
  */
 final class FenceInvariants implements SimNetwork.Observer {
@@ -41,10 +41,10 @@ final class FenceInvariants implements SimNetwork.Observer {
 
     private final SimulatedCluster cluster;
 
-    /** Who owned a volume at an access epoch, and whether the one before moved it there. */
+    /** The owner at each access epoch, and whether its predecessor handed the volume over. */
     private final Map<Term, VolumeRecord> terms = new HashMap<>();
 
-    /** Owners' last word before a move, and whether they issued something after it. */
+    /** The terms in which a handover was sent, and whether the owner issued a request after it. */
     private final Map<Term, Boolean> issuedSinceHandOver = new HashMap<>();
 
     private final Map<Asked, Control> controls = new HashMap<>();
@@ -75,7 +75,7 @@ final class FenceInvariants implements SimNetwork.Observer {
         }
     }
 
-    // ---- the wires
+    // ---- messages
 
     @Override
     public void onSent(ProcessId from, NodeId to, PeerMessage message) {
@@ -107,7 +107,7 @@ final class FenceInvariants implements SimNetwork.Observer {
         VolumeRecord record = cluster.log().newest().volumes().get(control.volume());
         boolean promises = control.scope().isPromise();
         if (record != null) {
-            controls.putIfAbsent( // it is asked again until it is answered
+            controls.putIfAbsent( // it is resent until it is answered
                     new Asked(from, control.id()),
                     new Control(control.volume(), promises, record.accessEpoch()));
         }
@@ -169,7 +169,7 @@ final class FenceInvariants implements SimNetwork.Observer {
             }
         }
         VolumeRecord term = terms.get(new Term(change.volume(), change.accessEpoch()));
-        // Who takes a volume from itself knows all that it knew before.
+        // An owner that takes over from itself keeps all its state.
         boolean isTold = change.owner().equals(change.former());
         if (change.ticketsTaken() && !isTold && term != null && !term.isHandedOver()) {
             throw new Violation(

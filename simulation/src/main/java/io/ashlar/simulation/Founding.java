@@ -20,13 +20,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster has when its life begins: the first commands of its log, before anything runs.
+ * The initial state of a cluster: the first commands of its log, applied before any node runs.
  *
- * @param volumes those of the load
- * @param regions of them
- * @param foughtOver a small volume for rivals, if there are any
- * @param kept one for keepers
- * @param remapped one that is moved from host to host
+ * @param volumes the workload's volumes
+ * @param regions their regions
+ * @param foughtOver a small volume for COMPARE AND WRITE contention, if enabled
+ * @param kept a volume for the reservation workload
+ * @param remapped a volume that is remapped from host to host
  */
 record Founding(
         List<VolumeId> volumes,
@@ -36,12 +36,12 @@ record Founding(
         @Nullable VolumeId remapped) {
     static final int CHUNK_BYTES = 64 * 1024;
 
-    /** What volumes begin with that grow. */
+    /** Initial size of volumes that grow. */
     static final long GROWTH_BYTES = 24 * 1024;
 
     static final String POOL = "pool";
 
-    /** What a volume of the load has in the end. */
+    /** Final size of a workload volume. */
     static long fullBytes(Options options) {
         return (long) options.load().chunksPerVolume() * CHUNK_BYTES;
     }
@@ -53,7 +53,7 @@ record Founding(
         log.applySurely(
                 new Command.ChangeSettings(
                         ClusterSettings.VERSION_1,
-                        // who is away for that long has lost its cache, too
+                        // a node that is away that long has lost its cache too
                         options.cached() ? settings.withAway(Duration.ofMinutes(10)) : settings));
         for (SimNode node : nodes) {
             log.applySurely(
@@ -115,7 +115,7 @@ record Founding(
         }
     }
 
-    /** A volume of one chunk, which every host sees behind those of the load. */
+    /** A volume of one chunk, mapped to every host after the workload's volumes. */
     private static VolumeId createSmall(SimControlLog log, String name, SimNode owner) {
         return created(
                 log,

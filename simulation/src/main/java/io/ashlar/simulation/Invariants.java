@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The invariants of docs/protocol.md that can be seen while the cluster runs. */
 final class Invariants implements SimDisk.Observer {
-    /** What a group stores that is not being taught; what a learner stores is longer. */
+    /** Size of the stored state of a group without a catch-up; a learner's state is longer. */
     private static final int NO_LEARN_STATE_BYTES = 2;
 
     private record Log(DeviceId device, PgId pg) {}
@@ -42,13 +42,13 @@ final class Invariants implements SimDisk.Observer {
     private final SimulatedCluster cluster;
     private final Map<Log, LogEntry> lastEntries = new HashMap<>();
 
-    /** Replicas that were dropped, and that nobody has begun to teach since. */
+    /** Dropped replicas for which no catch-up has started since. */
     private final Set<Log> dropped = new HashSet<>();
 
     private final Map<PgId, PgConfig> formerConfigs = new HashMap<>();
     private long newestIndexChecked;
 
-    /** Where each volume lay. */
+    /** The last known pool of each volume. */
     private final Map<VolumeId, Integer> pools = new HashMap<>();
 
     private final Map<VolumeId, Durability> promises = new HashMap<>();
@@ -57,7 +57,7 @@ final class Invariants implements SimDisk.Observer {
         this.cluster = cluster;
     }
 
-    /** How the cluster begins. */
+    /** Records the initial configurations. */
     void onFounded(ControlState state) {
         formerConfigs.putAll(state.placementGroups());
     }
@@ -86,7 +86,7 @@ final class Invariants implements SimDisk.Observer {
                 case StoreOp.ReplaceLog replace -> {
                     LogEntry last = lastEntries.get(log);
                     if (last != null && last.sequence() >= replace.below()) {
-                        // it stays
+                        // the last entry is unchanged
                     } else if (replace.entries().isEmpty()) {
                         lastEntries.remove(log);
                     } else {
@@ -108,7 +108,7 @@ final class Invariants implements SimDisk.Observer {
         }
     }
 
-    /** R7: nobody drops what the newest configuration counts on. */
+    /** R7: no node drops a replica that the newest configuration includes. */
     private void checkUnneeded(SimDisk disk, PgId pg) {
         PgConfig config = cluster.log().newest().placementGroups().get(pg);
         Member member = config == null ? null : config.members().get(disk.node());
@@ -117,7 +117,7 @@ final class Invariants implements SimDisk.Observer {
         }
     }
 
-    /** R7: nobody becomes a member with a replica that it has dropped. */
+    /** R7: no node becomes a member with a replica that it has dropped. */
     private void checkNotDropped(PgConfig config) {
         for (Member member : config.members().values()) {
             if (dropped.contains(new Log(member.device(), config.id()))) {
@@ -128,8 +128,8 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * F1: a write takes effect, if at all, before it had to be decided: before its abort was
-     * answered, say. It takes effect when the primary of the newest configuration applies it.
+     * F1: a write takes effect, if at all, before its outcome had to be final, for example before
+     * its abort completed. It takes effect when the primary of the newest configuration applies it.
      */
     private void checkInTime(SimDisk disk, StoreOp.Append append) {
         if (append.entry().kind() != LogEntry.Kind.WRITE) {
@@ -147,7 +147,7 @@ final class Invariants implements SimDisk.Observer {
         }
     }
 
-    /** A power cut or a restart: what the log ends with is what is there now. */
+    /** After a power failure or restart, the log's end is whatever the disk has. */
     void reloaded(SimDisk disk) {
         lastEntries.keySet().removeIf(log -> log.device().equals(disk.id()));
     }
@@ -181,8 +181,8 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * R8, when a write is acknowledged: whoever answers reads holds it, be it a member or not. Only
-     * the owner's own requests are known to be decided by then.
+     * R8, when a write is acknowledged: every node that serves reads has it, member or not. Only
+     * the owner's own requests are known to be complete by then.
      */
     private void checkReaders(ControlState state, PgId pg, Region region, Operation acknowledged) {
         VolumeRecord volume = state.volumes().get(region.volume());
@@ -215,8 +215,8 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * R6, when a configuration is new, a volume has come to other groups, or promises more: every
-     * member holds all that was acknowledged.
+     * R6, when a configuration changes, or a volume moves to another pool or becomes more durable:
+     * every member has all acknowledged writes.
      */
     void onState(ControlState state) {
         if (state.index() <= newestIndexChecked) {
@@ -255,13 +255,13 @@ final class Invariants implements SimDisk.Observer {
         }
     }
 
-    /** R6, when a flush is answered: nothing that it covers can be lost, wherever power goes. */
+    /** R6, when a flush completes: no power failure can lose a write that it covers. */
     void onFlushed(List<Operation> acknowledged) {
         ControlState state = cluster.log().newest();
         for (Operation write : acknowledged) {
             Region region = cluster.ledger().region(write.register());
             PgConfig config = region == null ? null : config(state, region);
-            // what was lost since, as it may be, is covered no more
+            // a write that was legitimately lost since is no longer covered
             if (region != null
                     && config != null
                     && cluster.ledger().lastFlushed(write.register()) == write) {
@@ -271,9 +271,9 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * R6, for what was only cached: who leads with a log that may have lost its end does so only if
-     * more than one node has lost what it had cached. Then what its disk has is what is left, and
-     * that is nothing older than the last flush.
+     * R6, for writes that were only cached: a node whose log may have lost its tail becomes primary
+     * only if more than one node has lost its cache. Its disk then defines the contents, which must
+     * not be older than the last flush.
      */
     private void checkLoss(ControlState state, PgConfig former, PgConfig config) {
         Member before = former.members().get(config.primary());
@@ -313,7 +313,7 @@ final class Invariants implements SimDisk.Observer {
         return volume.traits().durability() == Durability.REPLICATED;
     }
 
-    /** Whether the member's host has not lost power since, nor its disk. */
+    /** Whether the member has had neither a power failure nor a disk failure since it joined. */
     private boolean isCacheWhole(Member member) {
         SimDisk disk = cluster.disk(member.device());
         return disk != null
@@ -346,10 +346,9 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * Looks what members have of a write.
+     * Checks that all members have a write.
      *
-     * @param stable whether it is to be on their platters; otherwise a host that has lost power has
-     *     lost its word, too
+     * @param stable whether it must be durable; otherwise members that lost power are exempt
      */
     private void checkMembers(
             ControlState state,
@@ -369,7 +368,7 @@ final class Invariants implements SimDisk.Observer {
             BlockRange range = blocks(volume.chunk(region.chunk()), region);
             List<LayerSpan> layers = volume.layers().layers(volume.id());
             if (disk.isLost(config.id(), layers, range)) {
-                continue; // and known to be: it answers no read of it
+                continue; // marked as lost, so it serves no read of it
             }
             long value = value(disk, config.id(), volume, region, stable);
             if (value != acknowledged.value() && !mayHaveReplaced(value, acknowledged)) {
@@ -395,7 +394,8 @@ final class Invariants implements SimDisk.Observer {
     }
 
     /**
-     * Whether a value may stand where another was acknowledged: its write had not ended by then.
+     * Whether a value may have overwritten an acknowledged write: its own write had not ended when
+     * that one began.
      */
     private boolean mayHaveReplaced(long value, Operation acknowledged) {
         if (value == 0) {
@@ -406,7 +406,10 @@ final class Invariants implements SimDisk.Observer {
         return write != null && write.end() > acknowledged.begin();
     }
 
-    /** No disk here loses a write without a word, so no scrub may ever see intact copies differ. */
+    /**
+     * Simulated disks never lose a write silently, so a scrub must never find intact replicas that
+     * differ.
+     */
     void checkConsistent(Stream<ScrubStatus> scrubs) {
         scrubs.filter(status -> status.inconsistent() > 0)
                 .findFirst()
@@ -415,7 +418,7 @@ final class Invariants implements SimDisk.Observer {
                 });
     }
 
-    /** After a scrub: what is damaged still is damaged on all members. */
+    /** After a scrub, a block that is still corrupt must be corrupt on all members. */
     void checkScrubbed() {
         for (PgConfig config : cluster.log().newest().placementGroups().values()) {
             Map<ChunkId, Set<Integer>> expected = null;
@@ -438,7 +441,7 @@ final class Invariants implements SimDisk.Observer {
         }
     }
 
-    /** R4, when all is quiet: the members of each group hold equal contents. */
+    /** R4, when the cluster is idle: the members of each group have equal contents. */
     void checkReplicasEqual() {
         for (PgConfig config : cluster.log().newest().placementGroups().values()) {
             Map<ChunkId, Long> expected = null;

@@ -10,7 +10,7 @@ import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.simulation.check.Violation;
 import java.util.List;
 
-/** What must hold of jobs, whoever leads and whatever operators wish, after every command. */
+/** Invariants of jobs, checked after every command. */
 final class JobInvariants {
     private JobBoard former = JobBoard.EMPTY;
 
@@ -46,7 +46,7 @@ final class JobInvariants {
         former = jobs;
     }
 
-    /** What one command made of an open job. */
+    /** Checks one command's effect on an open job. */
     private static void checkStep(ControlState state, JobRecord before, JobRecord job) {
         if (before.state() == State.PAUSED && job.state() == State.DONE) {
             throw new Violation("jobs", before + " was paused, and became " + job);

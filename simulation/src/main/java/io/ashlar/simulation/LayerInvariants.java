@@ -15,8 +15,8 @@ import io.ashlar.simulation.world.SimDisk;
 import java.util.List;
 
 /**
- * What must hold when a volume comes to rest on nothing, after {@code JobKind.Flatten}: each member
- * shows by the volume's own layers what it showed by all, whoever of them leads next.
+ * Checks the end of a {@code JobKind.Flatten}: on every member, the volume's own layers must read
+ * the same as all its layers did before.
  */
 final class LayerInvariants {
     private final SimulatedCluster cluster;

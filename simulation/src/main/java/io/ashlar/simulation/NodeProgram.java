@@ -20,28 +20,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a simulated process runs: the shipping code, put together as the daemon does it. */
+/** The software of a simulated process: the production code, assembled as in the daemon. */
 public interface NodeProgram {
     /** The groups of the process as its owners and the invariants see them. */
     interface Running {
-        /** Begins its work; the transport has been started. */
+        /** Starts the program; the transport is already running. */
         void begin();
 
         BlockGroups groups();
 
         /**
-         * What hosts use, if the program serves volumes; else an owner of the simulation's does.
+         * The volume service, if the program has one; otherwise a simulated owner drives the
+         * groups.
          */
         default Optional<VolumeService> volumes() {
             return Optional.empty();
         }
 
-        /** What their sessions share, if the program serves iSCSI. */
+        /** The iSCSI target's context, if the program serves iSCSI. */
         default Optional<TargetContext> iscsi() {
             return Optional.empty();
         }
 
-        /** By which an operator changes the layers of volumes, if the program serves any. */
+        /** The snapshot operations, if the program serves volumes. */
         default Optional<VolumeSnapshots> snapshots() {
             return Optional.empty();
         }
@@ -51,7 +52,7 @@ public interface NodeProgram {
             return Optional.empty();
         }
 
-        /** Moves a volume away by plan, if the program can. */
+        /** Hands a volume over to another node, if the program supports that. */
         default void move(VolumeId volume, NodeId to) {}
 
         /** The fence certificates that it has left for a volume. */
@@ -65,37 +66,36 @@ public interface NodeProgram {
         boolean holdsFullLease(PgId pg);
 
         /**
-         * The device from which the process would answer a read of the group at this instant though
-         * it does not lead it, if it would.
+         * The device from which the process would serve a local read of the group now, as a
+         * non-primary; empty if it would not.
          */
         default Optional<DeviceId> readsNear(PgId pg) {
             return Optional.empty();
         }
 
-        /** Whether it hears too few of the others to judge them. */
+        /** Whether it is isolated: it receives from too few peers to declare any of them down. */
         boolean isDeaf();
 
-        /** Between which nodes links are broken, as far as it knows. */
+        /** The broken links that it knows of. */
         default Links links() {
             return Links.WHOLE;
         }
 
-        /** Whether it teaches a learner of some group now. */
+        /** Whether it is the source of a catch-up. */
         boolean isTeaching();
 
-        /** How the scrubs of the groups that it leads stand, if the program has any. */
+        /** The scrub status of the groups of which it is primary, if the program scrubs. */
         default Optional<List<ScrubStatus>> scrubs() {
             return Optional.empty();
         }
 
-        /** The groups as the process sees them, for people. */
+        /** A description of its groups, for failure reports. */
         String describe();
     }
 
     /**
-     * Builds it; families are registered with the transport, which is started afterwards.
-     *
-     * @param fatal ends the process, which can no longer keep its promises
+     * Builds the program and registers its message families with the transport, which starts
+     * afterwards. @param fatal halts the process after an unrecoverable error
      */
     Running start(
             SimProcess process,

@@ -1,6 +1,6 @@
 package io.ashlar.testsupport;
 
-/** What must hold for whatever is sent. Cheap, as it is asked for many thousand times a second. */
+/** Assertions for fuzz targets. Cheap, as they run many thousand times a second. */
 public final class Claim {
     private Claim() {}
 
@@ -18,7 +18,7 @@ public final class Claim {
         }
     }
 
-    /** Whether a text can stand in one line of a log without pretending to be something else. */
+    /** Whether a text is safe in a log line: it has no control or formatting characters. */
     public static boolean isPlain(String text) {
         return text.codePoints().allMatch(Claim::isPlain);
     }

@@ -2,7 +2,7 @@ package io.ashlar.testsupport;
 
 import java.util.Arrays;
 
-/** What a fuzzer made up, read from front to back; past its end are zeros. */
+/** A fuzzer's input, read sequentially; reads past its end return zeros. */
 public final class FuzzInput {
     private final byte[] bytes;
     private int at;
@@ -23,7 +23,7 @@ public final class FuzzInput {
         return u8() << 8 | u8();
     }
 
-    /** So many bytes. */
+    /** Reads this many bytes. */
     public byte[] take(int count) {
         int there = Math.min(count, remaining());
         byte[] taken = Arrays.copyOf(Arrays.copyOfRange(bytes, at, at + there), count);
@@ -31,7 +31,7 @@ public final class FuzzInput {
         return taken;
     }
 
-    /** What comes before the next byte of that value, or before the end; that byte is skipped. */
+    /** Reads up to the next separator or the end, and skips the separator. */
     public byte[] until(int separator) {
         int end = at;
         while (end < bytes.length && (bytes[end] & 0xFF) != separator) {

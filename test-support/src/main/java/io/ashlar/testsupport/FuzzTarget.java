@@ -42,7 +42,7 @@ public record FuzzTarget(
         return name;
     }
 
-    /** Where the inputs lie that once failed: {@code NAME.hex}, comments after {@code #}. */
+    /** The directory of inputs that once failed: {@code NAME.hex}, comments after {@code #}. */
     Path findings() {
         return FINDINGS.resolve(type.getSimpleName());
     }

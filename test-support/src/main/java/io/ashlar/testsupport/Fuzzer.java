@@ -66,7 +66,7 @@ public final class Fuzzer {
         Claim.that(failures.isEmpty(), String.join("\n", failures));
     }
 
-    /** Runs one target; what failed, or nothing. */
+    /** Runs one target; returns the failure, or an empty string. */
     private static String fuzz(FuzzTarget target, String frontEnd)
             throws IOException, InterruptedException {
         Path work = WORK.resolve(target.type().getSimpleName());
@@ -123,7 +123,7 @@ public final class Fuzzer {
                 "-max_total_time=" + SECONDS,
                 "-timeout=" + INPUT_SECONDS_MAX,
                 "-max_len=" + INPUT_BYTES_MAX,
-                "-rss_limit_mb=0", // the heap is what is bounded
+                "-rss_limit_mb=0", // the heap limit applies instead
                 corpus.toString(),
                 seeds.toString());
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees all that is logged while it is open: what a stranger sends may cost one line of a log, not a
- * stack trace, a warning, or a line for each packet. One at a time.
+ * Captures all log events while it is open. Unauthenticated input may cause one log line, but no
+ * stack trace, no warning, and no line per packet. Only one may be open at a time.
  */
 public final class LogWatch implements AutoCloseable {
     private static final int LINE_LENGTH_MAX = 1000;
@@ -38,7 +38,7 @@ public final class LogWatch implements AutoCloseable {
         ROOT.addAppender(appender);
     }
 
-    /** Fails if more than so many lines were logged, or one that should not be. */
+    /** Fails if more than {@code linesMax} lines were logged, or a forbidden one. */
     public void check(int linesMax) {
         Claim.that(events.size() <= linesMax, "more than " + linesMax + " lines: " + events);
         for (ILoggingEvent event : events) {

@@ -30,7 +30,7 @@ public final class ManualShard implements Shard {
         return () -> later.remove(entry);
     }
 
-    /** Runs all that is due, and what comes of it. */
+    /** Runs all queued tasks, including those that they queue. */
     public void run() {
         Runnable next = tasks.poll();
         while (next != null) {

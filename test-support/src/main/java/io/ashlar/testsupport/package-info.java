@@ -1,5 +1,5 @@
 /**
- * What the tests of both front ends share: fuzzing (start at {@link
+ * Shared by the tests of both front ends: fuzzing (start at {@link
  * io.ashlar.testsupport.FuzzTarget}), and a shard that a test drives. Not part of the product.
  */
 @NullMarked

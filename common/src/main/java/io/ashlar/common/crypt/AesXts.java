@@ -11,9 +11,9 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * XTS-AES-256 (IEEE 1619-2018, section 5.3) for data units of whole AES blocks. The JDK does not
- * have it; this makes it of the JDK's AES, which gets all units at once, so that the processor's
- * instructions for AES work in parallel. One thread's.
+ * XTS-AES-256 (IEEE 1619-2018, section 5.3) for data units of whole AES blocks. The JDK lacks XTS,
+ * so this builds it on the JDK's AES, passing many units per call so that the CPU pipelines its AES
+ * instructions. Not thread-safe.
  */
 public final class AesXts {
     /** Bytes of the key: one half for the data, one for the tweaks. */
@@ -27,12 +27,12 @@ public final class AesXts {
     private static final VarHandle LONGS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** What is encrypted at once; it stays in the processor's cache. */
+    /** Bytes encrypted per call; small enough for the CPU cache. */
     private static final int PIECE_BYTES = 32 << 10;
 
     private static final ThreadLocal<Scratch> SCRATCH = ThreadLocal.withInitial(Scratch::new);
 
-    /** A thread's memory, for all keys: nothing in it counts from one call to the next. */
+    /** Per-thread scratch buffers, shared by all keys; they keep no state between calls. */
     private static final class Scratch {
         final byte[] mask = new byte[PIECE_BYTES];
         final byte[] masked = new byte[PIECE_BYTES];
@@ -74,7 +74,7 @@ public final class AesXts {
         apply(encrypt, from, at, to, toAt, bytes, firstUnit, unitBytes);
     }
 
-    /** Takes back what {@link #encrypt} did. */
+    /** The inverse of {@link #encrypt}. */
     public void decrypt(
             byte[] from, int at, byte[] to, int toAt, int bytes, long firstUnit, int unitBytes) {
         apply(decrypt, from, at, to, toAt, bytes, firstUnit, unitBytes);

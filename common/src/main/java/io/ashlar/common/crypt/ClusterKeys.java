@@ -17,7 +17,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The cluster's keys as one node has them. They seal small secrets (those of hosts, and the keys of
+ * The cluster keys available on one node. They seal small secrets (those of hosts, and the keys of
  * volumes) with AES-256-GCM; nothing else is encrypted with them. Immutable; for any thread.
  */
 public final class ClusterKeys {
@@ -50,7 +50,7 @@ public final class ClusterKeys {
         return new ClusterKeys(keys);
     }
 
-    /** A key that nobody has had before. */
+    /** Generates a random key. */
     public static Secret newKey() {
         return random(KEY_BYTES);
     }
@@ -61,12 +61,12 @@ public final class ClusterKeys {
         return Secret.of(key);
     }
 
-    /** Tells nothing of the key but whether it is the same. */
+    /** The id identifies the key without revealing it. */
     static KeyId idOf(Secret key) {
         return new KeyId(ByteBuffer.wrap(derived(key, "ashlar cluster key")).getLong());
     }
 
-    /** Another key of 32 bytes, from which nobody can tell this one. */
+    /** Derives a 32-byte key that does not reveal the original. */
     static byte[] derived(Secret key, String purpose) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -77,7 +77,7 @@ public final class ClusterKeys {
         }
     }
 
-    /** Those that can open something, the newest last. */
+    /** The ids of the available keys, newest last. */
     public List<KeyId> ids() {
         return ids;
     }
@@ -87,7 +87,7 @@ public final class ClusterKeys {
         return ids.isEmpty() ? Optional.empty() : Optional.of(ids.getLast());
     }
 
-    /** Some of them, in the same order. */
+    /** A subset of the keys, in the same order. */
     public ClusterKeys only(Collection<KeyId> some) {
         return new ClusterKeys(keys.stream().filter(key -> some.contains(idOf(key))).toList());
     }
@@ -95,7 +95,8 @@ public final class ClusterKeys {
     /**
      * Encrypts a secret with the newest key.
      *
-     * @param purpose what it is and whose; it opens for nothing else
+     * @param purpose authenticated data that names the secret and its owner; opening requires the
+     *     same value
      * @throws IllegalStateException without a key
      */
     public Sealed seal(String purpose, byte[] secret) {
@@ -112,7 +113,10 @@ public final class ClusterKeys {
         }
     }
 
-    /** What was sealed for that purpose; nothing if its key is not here, or it is damaged. */
+    /**
+     * Decrypts a secret sealed for that purpose; empty if its key is missing or the ciphertext is
+     * corrupt.
+     */
     public Optional<byte[]> open(String purpose, Sealed sealed) {
         int at = ids.indexOf(sealed.key());
         byte[] all = sealed.box().toByteArray();

@@ -5,11 +5,13 @@ import io.ashlar.common.VolumeId;
 import java.util.Optional;
 
 /**
- * The key behind a volume's tokens (ADR 15) as the control state keeps it: who has it can make
- * tokens, and read by them. Bound to the volume: it does not open for another one.
+ * The key of a volume's ROD tokens (ADR 15), as stored in the control state. It allows creating
+ * tokens, and thus reading the volume. A sealed key is bound to its volume.
  */
 public sealed interface CopyPointKey {
-    /** By versions before sealing, and by nodes without a cluster key. */
+    /**
+     * An unencrypted key, written by versions before sealing and by nodes without a cluster key.
+     */
     record Clear(Secret key) implements CopyPointKey {
         @Override
         public Optional<Secret> open(ClusterKeys keys, VolumeId volume) {
@@ -28,7 +30,7 @@ public sealed interface CopyPointKey {
     /** The key, or nothing if these keys do not open it. */
     Optional<Secret> open(ClusterKeys keys, VolumeId volume);
 
-    /** Seals a key with the newest of these; without any it stays in clear. */
+    /** Seals a key with the newest cluster key; without one it stays unencrypted. */
     static CopyPointKey of(ClusterKeys keys, VolumeId volume, Secret key) {
         return keys.newest().isEmpty()
                 ? new Clear(key)

@@ -24,8 +24,8 @@ import java.util.Set;
 
 /**
  * A file of cluster keys, equal on all nodes. Each line is the id and the key in hexadecimal
- * digits, the newest last; lines that begin with {@code #} are for people. Nobody but its owner may
- * read it.
+ * digits, the newest last; lines that begin with {@code #} are comments. The file must be readable
+ * by its owner only.
  */
 public final class KeyFile {
     private static final int BYTES_MAX = 64 << 10;
@@ -71,8 +71,7 @@ public final class KeyFile {
             if (!others.isEmpty()) {
                 throw new KeyFileException(
                         file
-                                + ": others than its owner may use it; 'chmod 600' it, and think of"
-                                + " new keys if they could read it");
+                                + ": others than its owner may use it; 'chmod 600' it, and rotate the keys if they could read it");
             }
             if (Files.size(file) > BYTES_MAX) {
                 throw new KeyFileException(file + ": is no key file; name another");
@@ -100,7 +99,7 @@ public final class KeyFile {
             }
             Secret key = key(line.strip());
             if (key == null) {
-                // The line itself is not told: it may be a key.
+                // The line is not included in the message: it may be a key.
                 throw new KeyFileException(
                         file + ":" + number + ": is no key with its id; restore the file");
             }
@@ -115,7 +114,7 @@ public final class KeyFile {
         return ClusterKeys.of(keys);
     }
 
-    /** Null for what is no key, or not the one that its id names. */
+    /** Null if the line is not a key, or its id does not match. */
     private static @org.jspecify.annotations.Nullable Secret key(String line) {
         String[] words = line.toLowerCase(Locale.ROOT).split("\\s+", -1);
         if (words.length != 2 || !words[1].matches("[0-9a-f]{64}")) {
@@ -125,7 +124,7 @@ public final class KeyFile {
         return words[0].equals(ClusterKeys.idOf(key).toString()) ? key : null;
     }
 
-    /** At once or not at all, and on stable storage: what a lost key has sealed is lost. */
+    /** Replaces the file atomically and fsyncs it: losing a key loses everything sealed with it. */
     private static void replace(Path file, String text) throws KeyFileException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         try {

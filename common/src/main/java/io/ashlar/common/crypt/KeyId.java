@@ -1,6 +1,6 @@
 package io.ashlar.common.crypt;
 
-/** Names a cluster key. It is made of the key itself, so that no two keys can share one. */
+/** Identifies a cluster key. It is derived from the key, so different keys have different ids. */
 public record KeyId(long value) {
     /** 16 hexadecimal digits, as in key files. */
     @Override

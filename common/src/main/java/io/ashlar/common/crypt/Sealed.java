@@ -3,8 +3,8 @@ package io.ashlar.common.crypt;
 import io.ashlar.common.Payload;
 
 /**
- * Something secret, encrypted with a cluster key: it may be stored and sent. No two are equal,
- * though they hold the same.
+ * A secret encrypted with a cluster key, safe to store and send. Sealing the same secret twice
+ * gives different results.
  *
  * @param key the cluster key that opens it
  * @param box nonce, ciphertext and tag

@@ -51,12 +51,12 @@ public record SealedNvmeKeys(
                 .map(text -> NvmeKey.parse(kind, new String(text, StandardCharsets.UTF_8)));
     }
 
-    /** The same with the DH-HMAC-CHAP keys of {@code other}. */
+    /** A copy with the DH-HMAC-CHAP keys of {@code other}. */
     public SealedNvmeKeys withDhchapOf(SealedNvmeKeys other) {
         return new SealedNvmeKeys(other.host, other.controller, tls);
     }
 
-    /** The same with the TLS key of {@code other}. */
+    /** A copy with the TLS key of {@code other}. */
     public SealedNvmeKeys withTlsOf(SealedNvmeKeys other) {
         return new SealedNvmeKeys(host, controller, other.tls);
     }

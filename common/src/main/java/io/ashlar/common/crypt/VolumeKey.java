@@ -9,7 +9,7 @@ public final class VolumeKey {
 
     private VolumeKey() {}
 
-    /** A key that nobody has had before. */
+    /** Generates a random key. */
     public static Sealed create(ClusterKeys keys) {
         return keys.seal(PURPOSE, ClusterKeys.random(AesXts.KEY_BYTES).reveal());
     }

@@ -1,11 +1,11 @@
 package io.ashlar.common.reservation;
 
-/** What a command is to a reservation. */
+/** How reservations classify a command. */
 public enum AccessKind {
-    /** Held back by exclusive access only. */
+    /** Conflicts only with exclusive access reservations. */
     READ,
-    /** Held back by every reservation of others. */
+    /** Conflicts with every reservation of another nexus. */
     WRITE,
-    /** Held back by no reservation but that of SPC-2. */
+    /** Conflicts only with an SPC-2 reservation. */
     OTHER
 }

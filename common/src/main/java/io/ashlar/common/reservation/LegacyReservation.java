@@ -4,12 +4,12 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 
 /**
- * A reservation of SPC-2 (RESERVE and RELEASE). It ends with its session, so it names that: the
- * process that the session is with, and the session's number there.
+ * An SPC-2 reservation (RESERVE and RELEASE). It ends with its session, which it identifies by the
+ * ingress process and the association's number there.
  */
 public record LegacyReservation(ProcessId ingress, long association) {
     /**
-     * What a front end says, which does not know its session's number; it is filled in below it.
+     * Placeholder that a front end passes; the volume layer substitutes the sender's association.
      */
     public static final LegacyReservation OF_SENDER =
             new LegacyReservation(new ProcessId(new NodeId(1), 0), 0);

@@ -3,8 +3,8 @@ package io.ashlar.common.reservation;
 import java.util.HexFormat;
 
 /**
- * Who registers, reserves and asks for I/O: an initiator port by a target port (SCSI's I_T nexus).
- * An NVMe host is one nexus through all its controllers on all nodes.
+ * A SCSI I_T nexus: an initiator port and a target port. An NVMe host is one nexus through all its
+ * controllers on all nodes.
  *
  * @param initiatorPort for iSCSI {@code name,i,0xISID}; for NVMe {@code nvme:} and the host
  *     identifier

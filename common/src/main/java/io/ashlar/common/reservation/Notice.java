@@ -1,14 +1,14 @@
 package io.ashlar.common.reservation;
 
 /**
- * What a nexus is to be told of a change by another.
+ * A notification for a nexus about another nexus's change.
  *
- * @param number rises with every change of the volume's table that tells somebody something
+ * @param number increases with every change of the volume's table that produces a notification
  */
 public record Notice(long number, Kind kind) {
     /** The codes are on disk and between nodes. */
     public enum Kind {
-        /** All is cleared: unit attention 2Ah/03h. */
+        /** Reservations preempted (CLEAR): unit attention 2Ah/03h. */
         CLEARED(1),
         /** The reservation is released: 2Ah/04h. */
         RELEASED(2),

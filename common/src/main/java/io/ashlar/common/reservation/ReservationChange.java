@@ -3,8 +3,8 @@ package io.ashlar.common.reservation;
 import java.util.List;
 
 /**
- * A change of a volume's reservations, as a host or an operator asks for it. {@code key} is the key
- * that who asks claims to be registered with.
+ * A change of a volume's reservations, requested by a host or an operator. {@code key} is the key
+ * with which the requester claims to be registered.
  */
 public sealed interface ReservationChange {
     /**
@@ -33,7 +33,7 @@ public sealed interface ReservationChange {
     /** Becomes the holder. */
     record Reserve(Nexus nexus, long key, ReservationType type) implements ReservationChange {}
 
-    /** Gives the reservation up. */
+    /** Releases the reservation. */
     record Release(Nexus nexus, long key, ReservationType type) implements ReservationChange {}
 
     /** Removes the reservation and all registrations. */
@@ -42,7 +42,7 @@ public sealed interface ReservationChange {
     /**
      * Removes the registrations with a key, and takes the reservation over if one of them held it.
      *
-     * @param abort whether the commands of those who are removed are aborted
+     * @param abort whether the commands of the removed registrants are aborted
      */
     record Preempt(Nexus nexus, long key, long victimKey, ReservationType type, boolean abort)
             implements ReservationChange {}
@@ -67,13 +67,14 @@ public sealed interface ReservationChange {
     /** An operator removes everything but write protection. */
     record Erase() implements ReservationChange {}
 
-    /** A host protects the volume from being written by anybody, or ends that. */
+    /** A host turns write protection for all hosts on or off. */
     record Protect(Nexus nexus, boolean isOn) implements ReservationChange {}
 
     /**
-     * Ends write protection, whoever set it.
+     * Clears write protection, regardless of which host set it.
      *
-     * @param isReset whether a reset does it, of which hosts are told anyway; else an operator
+     * @param isReset whether a reset clears it, which hosts are notified of anyway; otherwise an
+     *     operator does
      */
     record Unprotect(boolean isReset) implements ReservationChange {}
 }

@@ -11,11 +11,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables and changes as bytes, part of what carries them, whose version covers it. Big-endian; what
- * may be absent follows a byte 0 or 1.
+ * Encodes reservation tables and changes. The enclosing format's version covers this one.
+ * Big-endian; an optional value is preceded by a byte 0 or 1.
  */
 public final class ReservationCodec {
-    /** An initiator port: a name of 223 letters and what its protocol puts behind it. */
+    /** An initiator port: a name of up to 223 characters and its protocol's suffix. */
     public static final int PORT_BYTES_MAX = 256;
 
     private static final int REGISTRATION_BYTES_MIN = 20;
@@ -36,7 +36,7 @@ public final class ReservationCodec {
 
     private ReservationCodec() {}
 
-    /** All but write protection, which has a place of its own. */
+    /** Writes everything except write protection, which is stored separately. */
     public static void writeTable(ByteBuf out, ReservationTable table) {
         out.writeLong(table.generation());
         out.writeInt(table.registrations().size());

@@ -7,10 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each change does to a table (SPC-4 sections 5.13.5 to 5.13.11). Pure and total. Beyond the
- * specification, a change that would conflict only because it was done already is done: the very
- * last change, or a registration with the key that stands, repeated with the key that it replaced.
- * A host whose answer was lost so hears the truth.
+ * What each change does to a table (SPC-4 sections 5.13.5 to 5.13.11). Pure and total. As an
+ * extension, a retry that would conflict only because it already took effect succeeds: the most
+ * recent change, or a registration of the current key that names the key it replaced. A host whose
+ * response was lost thus gets the correct result.
  */
 final class ReservationRules {
     private ReservationRules() {}
@@ -104,7 +104,7 @@ final class ReservationRules {
         return ReservationVerdict.DONE;
     }
 
-    /** All that a registration is for. */
+    /** The nexuses that a registration covers. */
     private static List<Nexus> ports(
             ReservationChange.Register change, Iterable<Integer> targetPorts) {
         List<Nexus> all = new ArrayList<>();

@@ -6,18 +6,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one volume's reservations and write protection. Immutable; the maps are
- * unmodifiable and ordered.
+ * One volume's reservations and write protection. Immutable; the maps are unmodifiable and ordered.
  *
- * @param generation rises with every change of registrations; 32 bits of it are reported
+ * @param generation increases with every change of registrations; its low 32 bits are reported
  * @param registrations by registrant
  * @param reservation null if there is none
- * @param legacy the reservation of SPC-2, which excludes the other kind; null if there is none
+ * @param legacy the SPC-2 reservation, which excludes persistent ones; null if there is none
  * @param noticeCount number of the newest notice
- * @param notices the newest of each nexus that was told something, so that no node that skips
- *     states misses one
- * @param last the last change that changed something: its repetition is no conflict
- * @param protection whether anybody may write at all
+ * @param notices the newest notice of each nexus, so that a node that skips states misses none
+ * @param last the last effective change, whose retry does not conflict
+ * @param protection the volume's write protection
  */
 public record ReservationTable(
         long generation,
@@ -28,10 +26,10 @@ public record ReservationTable(
         SortedMap<Nexus, Notice> notices,
         @Nullable ReservationChange last,
         WriteProtection protection) {
-    /** Registrations of one volume. */
+    /** Maximum registrations per volume. */
     public static final int REGISTRATIONS_MAX = 2048;
 
-    /** Notices of one volume that are remembered. */
+    /** Maximum notices kept per volume. */
     public static final int NOTICES_MAX = REGISTRATIONS_MAX;
 
     /** Nothing was ever registered. */
@@ -51,7 +49,7 @@ public record ReservationTable(
         notices = Collections.unmodifiableSortedMap(new TreeMap<>(notices));
     }
 
-    /** The same with other write protection. */
+    /** A copy with other write protection. */
     public ReservationTable with(WriteProtection other) {
         if (other.equals(protection)) {
             return this;
@@ -66,13 +64,13 @@ public record ReservationTable(
     }
 
     /**
-     * A table and what became of the change that led to it.
+     * The outcome of a change, and the resulting table.
      *
-     * @param table the same one if nothing has changed
+     * @param table the same instance if nothing has changed
      */
     public record Result(ReservationTable table, ReservationVerdict verdict) {}
 
-    /** Whether nothing is reserved, so that nobody needs to look closer. */
+    /** Whether nothing is reserved, so that access checks can be skipped. */
     public boolean isOpen() {
         return reservation == null && legacy == null;
     }
@@ -92,7 +90,7 @@ public record ReservationTable(
 
     /**
      * Whether a nexus may do this under the reservation (SPC-4 section 5.13.1, tables 66 and 67).
-     * The reservation of SPC-2 and write protection are the caller's to look at.
+     * The caller checks the SPC-2 reservation and write protection.
      */
     public boolean permits(Nexus nexus, AccessKind kind) {
         Reservation held = reservation;

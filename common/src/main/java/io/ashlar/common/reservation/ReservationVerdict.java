@@ -1,13 +1,13 @@
 package io.ashlar.common.reservation;
 
-/** What became of a change. The codes are on disk and between nodes. */
+/** The outcome of a change. The codes are on disk and between nodes. */
 public enum ReservationVerdict {
     DONE(0),
     /** RESERVATION CONFLICT. */
     CONFLICT(1),
     /** A release of another type than what is held. */
     INVALID_RELEASE(2),
-    /** What is asked for makes no sense here: INVALID FIELD IN PARAMETER LIST. */
+    /** INVALID FIELD IN PARAMETER LIST. */
     INVALID(3),
     /** Too many registrations. */
     NO_ROOM(4),

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A table while a change is applied to it. */
+/** A mutable copy of a table, to which a change is applied. */
 final class TableDraft {
     final TreeMap<Nexus, Registration> registrations;
     private final TreeMap<Nexus, Notice> notices;
@@ -29,8 +29,8 @@ final class TableDraft {
     }
 
     /**
-     * The table after a change; the same one if that has changed nothing. Write protection knows no
-     * conflicts, so its changes are no reason to forget what was done before them.
+     * The table after a change; the same instance if nothing changed. A change of write protection
+     * cannot conflict, so it does not replace the last change kept for retries.
      */
     ReservationTable table(ReservationChange change) {
         if (!isChanged) {
@@ -105,14 +105,17 @@ final class TableDraft {
         isChanged = true;
     }
 
-    /** Nothing is reserved any more; nobody is told. */
+    /** Removes the reservation without notifying registrants. */
     void drop() {
         reservation = null;
         legacy = null;
         isChanged = true;
     }
 
-    /** The holder gives up; registrants whom that deprives are told, SPC-4 section 5.13.11.2. */
+    /**
+     * Releases the reservation, and notifies the registrants that it admitted, SPC-4 section
+     * 5.13.11.2.
+     */
     void release(Nexus actor) {
         Reservation held = reservation;
         if (held != null && held.type().admitsRegistrants()) {
@@ -121,7 +124,7 @@ final class TableDraft {
         drop();
     }
 
-    /** Takes one registration out, and with it what it alone held. */
+    /** Removes one registration, and the reservation if it was the only holder. */
     void unregister(Nexus nexus, Nexus actor) {
         Reservation held = reservation;
         boolean isHolder = isHolder(nexus);
@@ -133,7 +136,7 @@ final class TableDraft {
         }
     }
 
-    /** Tells all but the one who does it. */
+    /** Notifies every nexus except the actor. */
     void notify(Collection<Nexus> all, @Nullable Nexus actor, Notice.Kind kind) {
         long number = noticeCount + 1;
         for (Nexus nexus : all) {

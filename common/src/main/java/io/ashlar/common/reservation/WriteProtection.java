@@ -3,24 +3,24 @@ package io.ashlar.common.reservation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a volume is protected from being written, as a host has set it for all of them: SWP of
- * SCSI's control mode page.
+ * A volume's write protection, which one host sets for all: SWP in the SCSI control mode page.
  *
- * @param isSet whether nobody may write
- * @param number counts the changes that hosts are told of, so that no node that skips states misses
- *     one
- * @param actor who made the newest of them, and needs not be told; null if it was an operator
- * @param othersNumber the newest that somebody else than {@code actor} made
+ * @param isSet whether writes are rejected
+ * @param number counts the changes that hosts are notified of, so that a node that skips states
+ *     misses none
+ * @param actor the nexus that made the newest change and needs no notification; null for an
+ *     operator
+ * @param othersNumber the newest change not made by {@code actor}
  */
 public record WriteProtection(
         boolean isSet, long number, @Nullable Nexus actor, long othersNumber) {
-    /** It was never protected. */
+    /** The initial state. */
     public static final WriteProtection NONE = new WriteProtection(false, 0, null, 0);
 
     /**
-     * The same after a change.
+     * The state after a change.
      *
-     * @param by null if it was an operator
+     * @param by null for an operator
      */
     WriteProtection changed(boolean isNowSet, @Nullable Nexus by) {
         if (isNowSet == isSet) {
@@ -30,12 +30,12 @@ public record WriteProtection(
         return new WriteProtection(isNowSet, number + 1, by, isBySame ? othersNumber : number);
     }
 
-    /** The same after a reset, of which hosts are told anyway. */
+    /** The state after a reset, which hosts are notified of anyway. */
     WriteProtection reset() {
         return new WriteProtection(false, number, actor, othersNumber);
     }
 
-    /** The number of the newest change that this nexus is to be told of. */
+    /** The number of the newest change that this nexus must be notified of. */
     public long numberFor(Nexus nexus) {
         return nexus.equals(actor) ? othersNumber : number;
     }

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What each record of a stream begins with, in big-endian numbers.
+ * The header of each record in a stream, big-endian.
  *
  * <pre>
  *  0  magic            4   "ASHX"
@@ -29,7 +29,7 @@ record RecordHead(int kind, long offset, long length, int bodyBytes, int bodyChe
     static final int ZEROS = 3;
     static final int END = 4;
 
-    /** Of a body; sealed ones are a little longer than what is in them. */
+    /** Maximum body size, including the overhead of encryption. */
     private static final int BODY_BYTES_MAX = Sizes.PAYLOAD_BYTES_MAX + RecordSeal.BYTES;
 
     private static final int PLACE = 4;
@@ -44,7 +44,9 @@ record RecordHead(int kind, long offset, long length, int bodyBytes, int bodyChe
         return out.array();
     }
 
-    /** What a sealed body is bound to: kind, offset and length, as they are written. */
+    /**
+     * The additional authenticated data of an encrypted body: kind, offset and length, as encoded.
+     */
     byte[] place() {
         return Arrays.copyOfRange(encode(), PLACE, PLACE_END);
     }

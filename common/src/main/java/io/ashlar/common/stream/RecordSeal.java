@@ -14,20 +14,21 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts the bodies of a sealed stream with AES-256-GCM, each bound to its stream and its place:
+ * Encrypts the bodies of a sealed stream with AES-256-GCM, each bound to its stream and its
+ * position:
  *
  * <pre>
  * nonce 12, at random; ciphertext; tag 16
  * </pre>
  *
- * What goes on with a stream writes its last record again, perhaps otherwise, so a nonce made of
- * the record's number could come twice. Not for several threads.
+ * Nonces are random because a resumed stream rewrites its last record, possibly with other
+ * contents, so a counter could repeat. Not thread-safe.
  */
 final class RecordSeal {
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BYTES = 16;
 
-    /** How much longer a body is for it. */
+    /** Bytes that encryption adds to a body. */
     static final int BYTES = NONCE_BYTES + TAG_BYTES;
 
     private static final SecureRandom RANDOM = new SecureRandom();

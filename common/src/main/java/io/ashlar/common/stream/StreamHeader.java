@@ -20,16 +20,16 @@ import java.util.UUID;
  * in version 2: id of a cluster key 8; the stream's key sealed with that, a length of 2 and bytes
  * </pre>
  *
- * Names are a length of 2 bytes and UTF-8. Streams in clear have version 1, sealed ones 2.
+ * Names are a length of 2 bytes and UTF-8. Unencrypted streams have version 1, sealed ones 2.
  *
- * @param stream drawn when it was begun, so that an import that is resumed is of this very stream
+ * @param stream a random id, which ensures that a resumed import continues the same stream
  * @param createdMillis since 1970
  * @param volumeBytes the volume's size in this snapshot
  * @param logicalBlockBytes 512 or 4096
- * @param volume its name, for people
- * @param snapshot what is there when the stream is applied
- * @param base what must be there before; empty if the stream is whole
- * @param key with which all that follows is sealed; empty if it is in clear
+ * @param volume its name, for display
+ * @param snapshot the snapshot that results from applying the stream
+ * @param base the snapshot that the target must already have; empty for a full stream
+ * @param key encrypts all following records; empty for an unencrypted stream
  */
 public record StreamHeader(
         UUID stream,
@@ -46,14 +46,14 @@ public record StreamHeader(
     private static final int KEY_BYTES_MAX = 255;
 
     /**
-     * A snapshot wherever it lies.
+     * Identifies a snapshot across clusters.
      *
-     * @param id of these contents; an import keeps it
-     * @param name for people, and of the snapshot that an import takes
+     * @param id of its contents; an import keeps it
+     * @param name for display, and for the snapshot that an import creates
      */
     public record Snapshot(UUID id, String name) {}
 
-    /** One of a stream in clear. */
+    /** The header of an unencrypted stream. */
     public StreamHeader(
             UUID stream,
             long createdMillis,

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a stream and checks it on the way. What it gives is only good if {@link StreamRecord.End}
- * comes at last: until then nobody may see what was made of it. Not for several threads.
+ * Reads and verifies a stream. The records are valid only once {@link StreamRecord.End} has been
+ * read; until then the imported data must not be exposed. Not thread-safe.
  */
 public final class StreamReader {
     private final InputStream in;
@@ -40,7 +40,7 @@ public final class StreamReader {
         this.firstBody = firstBody;
     }
 
-    /** Whether this is how a stream begins; 4 bytes are enough to tell. */
+    /** Whether the bytes are the start of a stream; 4 are enough. */
     public static boolean isStream(byte[] start) {
         return start.length >= 4 && ByteBuffer.wrap(start).getInt() == RecordHead.MAGIC;
     }
@@ -48,7 +48,7 @@ public final class StreamReader {
     /**
      * Reads the header.
      *
-     * @throws WireFormatException if it is none, or damaged
+     * @throws WireFormatException if it is missing or corrupt
      * @throws EOFException if it ends too early
      */
     public static StreamReader open(InputStream in) throws IOException {
@@ -65,9 +65,9 @@ public final class StreamReader {
     }
 
     /**
-     * Gives the key of a sealed stream, without which nothing follows its header.
+     * Sets the key of an encrypted stream, which is needed to read past the header.
      *
-     * @param key the one that the header has sealed
+     * @param key the plaintext of the header's sealed key
      */
     public void unseal(Secret key) {
         seal = new RecordSeal(key, first, firstBody);
@@ -81,7 +81,7 @@ public final class StreamReader {
         return header;
     }
 
-    /** Length of what was read, in records that were whole. */
+    /** Total length of the complete records read so far. */
     public long streamBytes() {
         return totals.streamBytes();
     }
@@ -94,9 +94,8 @@ public final class StreamReader {
      * The next record; not to be called after the end, nor before {@link #unseal} if the stream is
      * sealed.
      *
-     * @throws WireFormatException if the stream is damaged
-     * @throws EOFException if it ends too early; what was read before is good for {@link
-     *     StreamWriter#resume}
+     * @throws WireFormatException if the stream is corrupt @throws EOFException if it is truncated;
+     *     the records read so far are valid for {@link StreamWriter#resume}
      */
     public StreamRecord next() throws IOException {
         if (seal == null && header.key().isPresent()) {

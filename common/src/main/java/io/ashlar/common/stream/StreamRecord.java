@@ -2,7 +2,7 @@ package io.ashlar.common.stream;
 
 import io.ashlar.common.Payload;
 
-/** What follows the header of a stream, in the order of the volume. */
+/** A record after the stream's header; records are in volume offset order. */
 public sealed interface StreamRecord {
     /** Data of a part of the volume; whole blocks. */
     record Data(long offset, Payload data) implements StreamRecord {}
@@ -10,6 +10,6 @@ public sealed interface StreamRecord {
     /** A part of the volume that reads as zeros. */
     record Zeros(long offset, long length) implements StreamRecord {}
 
-    /** The stream was whole, and is over. */
+    /** The stream is complete and verified. */
     record End() implements StreamRecord {}
 }

@@ -8,8 +8,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * All that has been of a stream so far, which its end confirms. Whoever has read a part of a stream
- * can write on from there.
+ * Running totals of a stream, which its end record confirms. A writer can resume from the totals of
+ * a partly read stream.
  *
  * <pre>
  * data records 8; their bytes 8; zeros records 8; their bytes 8
@@ -35,7 +35,7 @@ final class StreamTotals {
         }
     }
 
-    /** A record is there whole. */
+    /** Adds a complete record. */
     void add(byte[] head, byte[] body, int bodyOffset, int bodyBytes) {
         digest.update(head);
         digest.update(body, bodyOffset, bodyBytes);

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a stream. The output is the caller's to flush and to close. Not for several threads. */
+/** Writes a stream. The caller flushes and closes the output. Not thread-safe. */
 public final class StreamWriter {
     private static final byte[] NO_BODY = {};
 
@@ -24,7 +24,7 @@ public final class StreamWriter {
         this.seal = seal;
     }
 
-    /** Begins a stream in clear. */
+    /** Begins an unencrypted stream. */
     public static StreamWriter begin(OutputStream out, StreamHeader header) throws IOException {
         Check.argument(header.key().isEmpty(), "a sealed stream without its key");
         return begin(out, header, null);
@@ -37,7 +37,7 @@ public final class StreamWriter {
      */
     public static StreamWriter beginSealed(OutputStream out, StreamHeader header, Secret key)
             throws IOException {
-        Check.argument(header.key().isPresent(), "nobody could open it");
+        Check.argument(header.key().isPresent(), "the header has no sealed key");
         return begin(out, header, key);
     }
 
@@ -57,16 +57,16 @@ public final class StreamWriter {
     }
 
     /**
-     * Goes on with a stream of which a part is there.
+     * Resumes a partly written stream.
      *
-     * @param read has read that part to {@link StreamReader#streamBytes}, where {@code out} begins;
-     *     a sealed one is sealed on
+     * @param read has read it up to {@link StreamReader#streamBytes}, where {@code out} begins; an
+     *     encrypted stream continues with the same key
      */
     public static StreamWriter resume(OutputStream out, StreamReader read) {
         return new StreamWriter(out, read.totals(), read.seal());
     }
 
-    /** Where to go on in the volume. */
+    /** The volume offset at which to continue. */
     public long position() {
         return totals.position();
     }
@@ -77,13 +77,13 @@ public final class StreamWriter {
         write(RecordHead.DATA, offset, data.length(), data.array(), data.offset(), data.length());
     }
 
-    /** Says that a part reads as zeros. */
+    /** Writes a range that reads as zeros. */
     public void zeros(long offset, long length) throws IOException {
         totals.addPart(RecordHead.ZEROS, offset, length);
         write(RecordHead.ZEROS, offset, length, NO_BODY, 0, 0);
     }
 
-    /** Without this the stream is refused. */
+    /** Writes the end record, without which the stream is rejected. */
     public void end() throws IOException {
         byte[] body = totals.end();
         write(RecordHead.END, 0, 0, body, 0, body.length);

@@ -14,10 +14,9 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of the security stage of one login, RFC 7143 sections 12.1 and 12.1.3. A host that has a
- * secret must prove that it knows it, in a discovery session too; of others nothing is asked. Each
- * side's CHAP name is its iSCSI name. One attempt for each connection. Owned by the connection's
- * shard.
+ * Negotiates the security stage of one login, RFC 7143 sections 12.1 and 12.1.3. A host that has a
+ * secret must authenticate, also for discovery; other hosts need not. Each side's CHAP name is its
+ * iSCSI name. A connection gets one attempt. Owned by the connection's shard.
  *
  * <pre>
  *   OPEN ──AuthMethod──► AGREED ──CHAP_A──► CHALLENGED ──CHAP_N, CHAP_R──► DONE
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Authentication {
-    /** Bytes of a challenge; section 12.1.3 has no minimum, RFC 1994 wants it unique. */
+    /** The challenge length. Section 12.1.3 sets no minimum; RFC 1994 requires uniqueness. */
     static final int CHALLENGE_BYTES = 32;
 
     private static final String PREFIX = "CHAP_";
@@ -42,7 +41,7 @@ final class Authentication {
         DONE
     }
 
-    /** Why the login is refused; the reason names no secret and nothing that could be one. */
+    /** Why the login is rejected. The reason never contains anything that could be a secret. */
     record Problem(LoginStatus status, String reason) {}
 
     private final String targetName;
@@ -62,9 +61,9 @@ final class Authentication {
     }
 
     /**
-     * Learns who wants to log in.
+     * Starts authenticating an initiator.
      *
-     * @param chap what that host must prove itself with, if with anything
+     * @param chap its secrets, if it has any
      */
     void begin(String initiatorName, Optional<ChapSecrets> chap) {
         begun = true;
@@ -72,15 +71,15 @@ final class Authentication {
         secrets = chap.orElse(null);
     }
 
-    /** Whether the security stage may be left. */
+    /** Whether the login may leave the security stage. */
     boolean isDone() {
         return begun && (secrets == null || state == State.DONE);
     }
 
     /**
-     * Takes the keys of this stage out of what a request offers, and answers them.
+     * Removes this stage's keys from the offered ones, and answers them.
      *
-     * @return why the login is refused, or null
+     * @return why the login is rejected, or null
      */
     @Nullable Problem onKeys(
             LoginRequestPdu request,
@@ -102,7 +101,7 @@ final class Authentication {
             return methods == null && chap.isEmpty() ? null : outOfStep();
         }
         if (!inStage) {
-            return failed("must authenticate itself, and skips that");
+            return failed("skipped the required authentication");
         }
         return switch (state) {
             case OPEN -> onMethods(request.transit(), methods, chap, answers);
@@ -124,7 +123,7 @@ final class Authentication {
             return null;
         }
         if (!inStage || !Negotiation.contains(methods, "None")) {
-            return failed("insists on a method of authentication, and has no secret here");
+            return failed("requires an authentication method, but has no secret here");
         }
         if (noneAgreed) {
             return outOfStep(); // section 6.3: a key is negotiated once
@@ -143,7 +142,7 @@ final class Authentication {
             return outOfStep();
         }
         if (methods == null) {
-            // it may still come, unless the stage ends here
+            // it may follow in a later request, unless the stage ends here
             return transit ? failed("must authenticate itself, and offers no AuthMethod") : null;
         }
         if (!Negotiation.contains(methods, "CHAP")) {
@@ -196,7 +195,8 @@ final class Authentication {
         }
         byte[] given = Chap.decode(response);
         if (given == null || given.length != algorithm.responseBytes()) {
-            return new Problem(LoginStatus.INITIATOR_ERROR, "CHAP_R of " + initiator + " is none");
+            return new Problem(
+                    LoginStatus.INITIATOR_ERROR, "CHAP_R of " + initiator + " is malformed");
         }
         boolean isRight =
                 MessageDigest.isEqual(
@@ -217,7 +217,7 @@ final class Authentication {
         return null;
     }
 
-    /** The other direction: the initiator wants to know who we are. */
+    /** Mutual CHAP: authenticates the target to the initiator. */
     private @Nullable Problem prove(
             ChapSecrets known,
             String theirIdentifier,
@@ -227,10 +227,11 @@ final class Authentication {
         byte[] asked = Chap.decode(theirChallenge);
         if (number < 0 || asked == null) {
             return new Problem(
-                    LoginStatus.INITIATOR_ERROR, "CHAP_I or CHAP_C of " + initiator + " is none");
+                    LoginStatus.INITIATOR_ERROR,
+                    "CHAP_I or CHAP_C of " + initiator + " is malformed");
         }
         if (MessageDigest.isEqual(asked, challenge)) {
-            // section 12.1.3: who sends our own challenge back wants the answer for another login
+            // section 12.1.3: a reflected challenge would reveal the response for another login
             return failed("sent the challenge of this target back to it");
         }
         Secret own = known.target().orElse(null);
@@ -253,6 +254,6 @@ final class Authentication {
     private Problem outOfStep() {
         return new Problem(
                 LoginStatus.INITIATOR_ERROR,
-                "keys of authentication of " + initiator + " out of step");
+                "authentication keys of " + initiator + " are out of order");
     }
 }

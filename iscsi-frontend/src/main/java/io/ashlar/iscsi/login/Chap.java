@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The arithmetic of CHAP, RFC 7143 section 12.1.3 and RFC 1994 section 4.1. */
+/** The CHAP algorithms, RFC 7143 section 12.1.3 and RFC 1994 section 4.1. */
 enum Chap {
     MD5(5, "MD5", 16),
     SHA_256(7, "SHA-256", 32);
@@ -39,7 +39,7 @@ enum Chap {
         return responseBytes;
     }
 
-    /** The first algorithm of a CHAP_A list that is known here, else null. */
+    /** Returns the first supported algorithm of a CHAP_A list, or null. */
     static @Nullable Chap firstKnown(String list) {
         for (String offer : list.split(",", -1)) {
             int number = Negotiation.number(offer, 0, IDENTIFIER_MAX);
@@ -69,7 +69,10 @@ enum Chap {
         return "0x" + HexFormat.of().formatHex(binary);
     }
 
-    /** A binary value in hexadecimal or base64, section 6.1; null if it is none or too long. */
+    /**
+     * Decodes a hexadecimal or base64 value, section 6.1. Returns null if it is malformed or too
+     * long.
+     */
     static byte @Nullable [] decode(String value) {
         if (value.length() > 2 + 2 * BINARY_BYTES_MAX) {
             return null;

@@ -4,8 +4,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys of text requests after the login, beside SendTargets. RFC 7143 section 13 says of each when
- * it may be used: of those that we know, two always, all others in logins only.
+ * Keys of text requests in the full feature phase, other than SendTargets. Per RFC 7143 section 13,
+ * two of the supported keys are valid there, and the rest only during login.
  */
 public final class FullFeatureKeys {
     public static final String SEGMENT_LENGTH = "MaxRecvDataSegmentLength";
@@ -22,7 +22,7 @@ public final class FullFeatureKeys {
 
     private FullFeatureKeys() {}
 
-    /** What is answered to a key that asks for nothing here; null if it is taken in silence. */
+    /** Returns the answer to a key that has no effect here, or null if it needs none. */
     public static @Nullable String answer(String key) {
         if (key.equals(ALIAS)) {
             return null;
@@ -32,7 +32,7 @@ public final class FullFeatureKeys {
                 : Negotiation.NOT_UNDERSTOOD;
     }
 
-    /** What {@link #SEGMENT_LENGTH} says, in bytes; -1 if it is none. */
+    /** Parses a {@link #SEGMENT_LENGTH} value, in bytes. Returns -1 if it is invalid. */
     public static int segmentLength(String value) {
         return Negotiation.number(value, Negotiation.LENGTH_MIN, Negotiation.LENGTH_MAX);
     }

@@ -3,15 +3,14 @@ package io.ashlar.iscsi.login;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What may be the name of an initiator, RFC 7143 section 4.2.7.1. Names go into logs, into messages
- * between nodes and into the control state, so one that is longer than the standard has it, or that
- * would not look like what it is, is none.
+ * Validates initiator names, RFC 7143 section 4.2.7.1. Names reach logs, inter-node messages and
+ * the control state, so overlong names and invisible or control characters are rejected.
  */
 public final class InitiatorNames {
     /** Longest name, in bytes of UTF-8. */
     private static final int BYTES_MAX = 223;
 
-    /** What bytes that are no UTF-8 are read as. */
+    /** The decoder's replacement for invalid UTF-8. */
     private static final int REPLACEMENT = 0xFFFD;
 
     private InitiatorNames() {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The login phase of one connection, RFC 7143 sections 6.3 and 11.12: requests in, {@link
- * LoginOutcome}s out. Knows nothing of sockets or sessions; owned by the connection's shard.
+ * LoginOutcome}s out. Independent of sockets and sessions; owned by the connection's shard.
  *
  * <pre>
  *   security (0) ──T,NSG=1──► operational (1) ──T,NSG=3──► full feature phase (3)
@@ -24,25 +24,25 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LoginMachine {
-    /** A login response carries at most this much text; larger answers go on with the C bit. */
+    /** The most text in one login response. Longer answers continue with the C bit. */
     private static final int RESPONSE_TEXT_BYTES_MAX = 8192;
 
     /** MaxCmdSN is below ExpCmdSN - 1, so that both are ignored. */
     private static final int NO_WINDOW = -1;
 
-    /** What the login must know of the target. */
+    /** The target properties that a login needs. */
     public interface Target {
-        /** Whether logins may be answered at all. */
+        /** Whether the target accepts logins yet. */
         boolean isReady();
 
         String name();
 
         int portalGroupTag();
 
-        /** What an initiator must prove itself with, if with anything. */
+        /** Returns an initiator's CHAP secrets, if it has any. */
         Optional<ChapSecrets> chap(String initiatorName);
 
-        /** Where challenges come from. */
+        /** Returns the source of challenges. */
         Nonces nonces();
     }
 
@@ -55,7 +55,7 @@ public final class LoginMachine {
     private byte[] unsent = new byte[0];
     private int unsentFrom;
 
-    /** The last request of an answer that is still being sent in parts. */
+    /** The login's first request. */
     private @Nullable LoginRequestPdu first;
 
     private @Nullable LoginIdentity identity;
@@ -79,7 +79,7 @@ public final class LoginMachine {
         return statSn;
     }
 
-    /** Takes one Login Request with its text. */
+    /** Handles one Login Request with its text. */
     public LoginOutcome onRequest(LoginRequestPdu request, byte[] data, int offset, int length) {
         if (first == null) {
             if (!target.isReady()) {
@@ -106,7 +106,7 @@ public final class LoginMachine {
         }
         stage = request.currentStage();
         if (++requests > limits.requestsMax()) {
-            // also ends a text that goes on and on without getting longer
+            // also stops an endless series of empty continuations
             return refuse(
                     request,
                     LoginStatus.INITIATOR_ERROR,
@@ -179,7 +179,7 @@ public final class LoginMachine {
         return reply(request);
     }
 
-    /** Learns from the first request who is there; null if all is well. */
+    /** Reads the identity from the first request. Returns a refusal, or null. */
     private @Nullable LoginOutcome identify(
             LoginRequestPdu request,
             SequencedMap<String, String> offered,
@@ -192,7 +192,7 @@ public final class LoginMachine {
         }
         String initiator = InitiatorName.normalized(given);
         if (!InitiatorNames.isName(initiator)) {
-            return refuse(request, LoginStatus.INITIATOR_ERROR, "InitiatorName is none");
+            return refuse(request, LoginStatus.INITIATOR_ERROR, "InitiatorName is invalid");
         }
         boolean discovery = "Discovery".equals(type);
         if (type != null && !discovery && !type.equals("Normal")) {
@@ -238,7 +238,7 @@ public final class LoginMachine {
         return null;
     }
 
-    /** Some initiators say again who they are; nobody can become another one. */
+    /** Some initiators repeat their identity keys. The values must not change. */
     private @Nullable LoginOutcome compareIdentity(
             LoginRequestPdu request, SequencedMap<String, String> offered, LoginIdentity known) {
         String initiator = offered.remove("InitiatorName");
@@ -259,8 +259,8 @@ public final class LoginMachine {
     }
 
     /**
-     * Sends the next part of the answer; only its last part may change the stage, and none may
-     * before the initiator has authenticated itself.
+     * Sends the next part of the answer. Only the last part may change the stage, and only after
+     * authentication.
      */
     private LoginOutcome reply(LoginRequestPdu request) {
         int bytes = Math.min(unsent.length - unsentFrom, RESPONSE_TEXT_BYTES_MAX);
@@ -284,8 +284,8 @@ public final class LoginMachine {
     }
 
     /**
-     * The numbers of a session that stands are not known here. So a further connection is told of a
-     * window that no initiator takes over, as it ends before it begins (section 4.2.2.1).
+     * An existing session's sequence numbers are not known here. An additional connection therefore
+     * gets an invalid window, which initiators ignore (section 4.2.2.1).
      */
     private LoginResponsePdu response(
             LoginRequestPdu request, boolean transit, boolean more, LoginStatus status) {

@@ -4,19 +4,20 @@ import io.ashlar.common.Payload;
 import io.ashlar.iscsi.pdu.LoginResponsePdu;
 import io.ashlar.iscsi.pdu.LoginStatus;
 
-/** What a login request leads to. */
+/** The result of a login request. */
 public sealed interface LoginOutcome {
-    /** The login goes on. */
+    /** The login continues. */
     record Reply(LoginResponsePdu response, Payload text) implements LoginOutcome {}
 
-    /** It has failed; the connection is closed after the response. */
+    /** The login has failed. The connection is closed after the response. */
     record Refusal(LoginResponsePdu response, LoginStatus status, String reason)
             implements LoginOutcome {}
 
     /**
-     * All is agreed. The response goes out once the session stands, or has the further connection.
+     * Negotiation is complete. The response is sent once the session is established, or has added
+     * the connection.
      *
-     * @param response the final response, without TSIH and command window of the session
+     * @param response the final response, without the session's TSIH and command window
      */
     record Established(
             LoginIdentity identity,

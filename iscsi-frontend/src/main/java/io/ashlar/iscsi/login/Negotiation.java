@@ -7,8 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Negotiates the operational keys of one login, key by key as RFC 7143 section 13 writes them. The
- * initiator proposes, we answer; of our own accord we declare only MaxRecvDataSegmentLength.
+ * Negotiates the operational keys of one login, as RFC 7143 section 13 specifies them. The
+ * initiator proposes and we answer; we declare only MaxRecvDataSegmentLength ourselves.
  *
  * <pre>
  * key                        answer
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * anything else              NotUnderstood
  * </pre>
  *
- * On a further connection of a session the keys that hold for all of it are Irrelevant.
+ * On an additional connection of a session, the session-wide keys are Irrelevant.
  */
 final class Negotiation {
     static final String REJECT = "Reject";
@@ -92,9 +92,9 @@ final class Negotiation {
     }
 
     /**
-     * What the login is for, before its first key is negotiated.
+     * Sets the kind of login, before its first key is negotiated.
      *
-     * @param isFurther whether for one more connection of a session that stands
+     * @param isFurther whether it adds a connection to an existing session
      */
     void begin(boolean isDiscovery, boolean isFurther) {
         connectionsOffered = isDiscovery ? 1 : CONNECTIONS_MAX;
@@ -123,9 +123,9 @@ final class Negotiation {
     }
 
     /**
-     * Answers what was offered, in order.
+     * Answers the offered keys, in order.
      *
-     * @return what is wrong with it, else null
+     * @return the protocol error, or null
      */
     @Nullable String answer(Map<String, String> offered, SequencedMap<String, String> answers) {
         // FirstBurstLength depends on MaxBurstLength, whichever comes first in the text
@@ -149,7 +149,7 @@ final class Negotiation {
         return null;
     }
 
-    /** Declares our own limit, once, when the operational stage is there. */
+    /** Declares our own limit, once, in the operational stage. */
     void declare(SequencedMap<String, String> answers) {
         if (!declared) {
             declared = true;
@@ -268,7 +268,10 @@ final class Negotiation {
         return theirs < 0 ? REJECT : Integer.toString(Math.min(theirs, ours));
     }
 
-    /** A decimal or hexadecimal constant, section 6.1; -1 if it is none or out of range. */
+    /**
+     * Parses a decimal or hexadecimal constant, section 6.1. Returns -1 if it is malformed or out
+     * of range.
+     */
     static int number(String value, int min, int max) {
         boolean hex = value.startsWith("0x") || value.startsWith("0X");
         String digits = hex ? value.substring(2) : value;

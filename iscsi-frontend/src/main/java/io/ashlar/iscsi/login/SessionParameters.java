@@ -1,12 +1,12 @@
 package io.ashlar.iscsi.login;
 
 /**
- * What was negotiated, RFC 7143 section 13. Lengths are bytes.
+ * The negotiated parameters, RFC 7143 section 13. Lengths are bytes.
  *
- * @param maxSendDataSegmentLength the longest data segment that the initiator takes
- * @param maxReceiveDataSegmentLength the longest that we take
- * @param maxConnections how many connections the session may have at once
- * @param protocolLevel iSCSIProtocolLevel: with 2 there are the functions of RFC 7144
+ * @param maxSendDataSegmentLength the longest data segment that the initiator accepts
+ * @param maxReceiveDataSegmentLength the longest that we accept
+ * @param maxConnections the session's connection limit
+ * @param protocolLevel iSCSIProtocolLevel; 2 adds the functions of RFC 7144
  */
 public record SessionParameters(
         boolean headerDigest,
@@ -23,7 +23,8 @@ public record SessionParameters(
         int maxConnections,
         int protocolLevel) {
     /**
-     * These on a further connection: what is not the connection's alone is as its session has it.
+     * Returns these parameters for an additional connection, with the session-wide ones taken from
+     * the session.
      */
     public SessionParameters within(SessionParameters session) {
         return new SessionParameters(

@@ -17,9 +17,9 @@ public final class TextKeys {
     private TextKeys() {}
 
     /**
-     * Parses the whole of a (joined) data segment.
+     * Parses a complete, possibly reassembled, data segment.
      *
-     * @throws WireFormatException if it is none, or a key comes twice
+     * @throws WireFormatException if it is malformed, or repeats a key
      */
     public static SequencedMap<String, String> parse(byte[] text, int length) {
         SequencedMap<String, String> keys = new LinkedHashMap<>();
@@ -51,7 +51,7 @@ public final class TextKeys {
         return keys;
     }
 
-    /** Visible ASCII, as all keys of section 6.1 are: keys are sent back, and go into logs. */
+    /** Whether a key is printable ASCII, as section 6.1 requires. Keys are echoed and logged. */
     private static boolean isKey(String pair, int length) {
         for (int i = 0; i < length; i++) {
             char c = pair.charAt(i);
@@ -68,7 +68,7 @@ public final class TextKeys {
         return text.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Adds one pair; the same key may come again, as TargetName does in SendTargets. */
+    /** Adds one pair; a key may be repeated, as TargetName does in SendTargets. */
     public static void append(StringBuilder text, String key, String value) {
         text.append(key).append('=').append(value).append('\0');
     }

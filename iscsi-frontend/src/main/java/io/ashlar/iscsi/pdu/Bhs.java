@@ -1,11 +1,11 @@
 package io.ashlar.iscsi.pdu;
 
-/** What all basic header segments share, RFC 7143 section 11.2.1. */
+/** The common fields of basic header segments, RFC 7143 section 11.2.1. */
 public final class Bhs {
     /** A basic header segment, in bytes. */
     public static final int BYTES = 48;
 
-    /** A tag that names nothing: no task, no transfer. */
+    /** The reserved tag: no task, or no transfer. */
     public static final int RESERVED_TAG = 0xFFFF_FFFF;
 
     static final int OPCODE = 0;

@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
  * SCSI Data-In, RFC 7143 section 11.7.
  *
  * @param last the F bit: the sequence ends with this PDU
- * @param withStatus the S bit: status, StatSN and residual hold
- * @param bufferOffset where in the command's data it belongs, bytes
+ * @param withStatus the S bit: status, StatSN and residual are valid @param bufferOffset the byte
+ *     offset in the command's data
  */
 public record DataInPdu(
         boolean last,

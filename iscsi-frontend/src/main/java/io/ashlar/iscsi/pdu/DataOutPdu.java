@@ -6,9 +6,9 @@ import io.netty.buffer.ByteBuf;
  * SCSI Data-Out, RFC 7143 section 11.7.
  *
  * @param last the F bit: the sequence ends with this PDU
- * @param targetTransferTag of the R2T that asked for it; {@link Bhs#RESERVED_TAG} if none did
+ * @param targetTransferTag the soliciting R2T's tag, or {@link Bhs#RESERVED_TAG} if unsolicited
  * @param dataSn number in its sequence
- * @param bufferOffset where in the command's data it belongs, bytes, unsigned
+ * @param bufferOffset the unsigned byte offset in the command's data
  */
 public record DataOutPdu(
         boolean last,

@@ -4,7 +4,7 @@ import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What initiators send. The data segment travels beside the header.
+ * The header of a PDU from an initiator. The data segment is passed separately.
  *
  * <pre>
  * 00h NOP-Out           {@link NopOutPdu}                  11.18

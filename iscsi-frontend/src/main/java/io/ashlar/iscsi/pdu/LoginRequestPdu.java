@@ -5,8 +5,8 @@ import io.netty.buffer.ByteBuf;
 /**
  * Login Request, RFC 7143 section 11.12.
  *
- * @param transit the T bit: the initiator wants to go on to {@code nextStage}
- * @param continued the C bit: the text goes on in the next PDU
+ * @param transit the T bit: the initiator requests a transition to {@code nextStage}
+ * @param continued the C bit: the text continues in the next PDU
  * @param currentStage 0 security, 1 operational, 3 full feature phase
  * @param isid the initiator's part of the session id, six bytes
  * @param tsih the target's part, 0 for a new session
@@ -44,10 +44,10 @@ public record LoginRequestPdu(
     }
 
     /**
-     * The session that a connection's first PDU names, before it is decoded.
+     * Peeks at the TSIH of a connection's first PDU.
      *
-     * @param in at least {@link Bhs#BYTES} bytes, which are not read
-     * @return 0 for a new session, and if it is no login request
+     * @param in at least {@link Bhs#BYTES} bytes, which are not consumed
+     * @return 0 for a new session, or if it is not a login request
      */
     public static int tsihOf(ByteBuf in) {
         int start = in.readerIndex();

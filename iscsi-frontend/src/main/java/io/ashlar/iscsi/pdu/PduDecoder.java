@@ -7,24 +7,25 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Cuts a byte stream into PDUs, RFC 7143 section 11.1: header, additional headers, header digest,
- * data, padding, data digest. It holds at most one header; data goes straight from the socket's
- * buffer to where the {@link Receiver} wants it. All that it is given is used up at once, so that a
- * PDU's beginning is always seen with the read that brought it. Owned by the connection's shard.
+ * Splits a byte stream into PDUs, RFC 7143 section 11.1: header, additional headers, header digest,
+ * data, padding, data digest. It buffers at most one header; data is copied from the socket's
+ * buffer directly to the {@link Receiver}'s destination. All input is consumed immediately, so that
+ * a PDU's start is always reported during the read that delivered it. Owned by the connection's
+ * shard.
  */
 public final class PduDecoder {
     /** A digest, section 13.1, in bytes. */
     static final int DIGEST_BYTES = 4;
 
-    /** What is told of the stream, in its order. */
+    /** Receives the stream's events, in order. */
     public interface Receiver {
-        /** The first byte of a PDU is there; the header need not be. */
+        /** The first byte of a PDU has arrived. The header may be incomplete. */
         void onFirstByte();
 
         /**
-         * The header is there and intact. If the data segment is not empty, its place may be chosen
-         * with {@link DataArea#use}, or the data be left out with {@link DataArea#skip}; else it
-         * gets a fresh array.
+         * The header is complete and intact. The receiver may choose the data's destination with
+         * {@link DataArea#use}, or discard it with {@link DataArea#skip}; otherwise a new array is
+         * allocated.
          */
         void onHeader(InitiatorPdu pdu, DataArea area);
 
@@ -35,7 +36,7 @@ public final class PduDecoder {
          */
         void onPdu(InitiatorPdu pdu, DataArea area, boolean dataIntact);
 
-        /** The stream makes no sense from here on; nothing more will be decoded. */
+        /** The stream is corrupt, and nothing more will be decoded. */
         void onBroken(String reason);
     }
 
@@ -60,12 +61,12 @@ public final class PduDecoder {
     private boolean headerDigest;
     private boolean dataDigest;
 
-    /** What the next digest must be. */
+    /** The expected value of the next digest. */
     private int digest;
 
     private Part part = Part.HEADER;
 
-    /** Bytes of the current part that are there. */
+    /** Bytes received of the current part. */
     private int filled;
 
     private InitiatorPdu pdu = new UnknownPdu(0, 0);
@@ -78,24 +79,24 @@ public final class PduDecoder {
         this.dataBytesMax = dataBytesMax;
     }
 
-    /** What holds from the next PDU on. */
+    /** Sets the parameters for the following PDUs. */
     public void configure(boolean withHeaderDigest, boolean withDataDigest, int bytesMax) {
         headerDigest = withHeaderDigest;
         dataDigest = withDataDigest;
         dataBytesMax = bytesMax;
     }
 
-    /** A copy of the header of the PDU that is being told of, for a Reject. */
+    /** Returns a copy of the current PDU's header, for a Reject. */
     public byte[] headerBytes() {
         return header.array().clone();
     }
 
-    /** Nothing more is decoded. */
+    /** Stops decoding. */
     public void stop() {
         part = Part.BROKEN;
     }
 
-    /** Takes all bytes of {@code in}; borrows it. */
+    /** Consumes all bytes of {@code in}, without retaining it. */
     public void decode(ByteBuf in) {
         while (in.isReadable() && part != Part.BROKEN) {
             switch (part) {
@@ -235,7 +236,9 @@ public final class PduDecoder {
         return bytes == 0 ? before : Crc32c.combine(before, Crc32c.of(next, 0, bytes), bytes);
     }
 
-    /** Digests travel with their lowest byte first, as the examples of RFC 7143 appendix A show. */
+    /**
+     * Digests are sent with their lowest byte first, as the examples of RFC 7143 appendix A show.
+     */
     private boolean digestMatches() {
         return (byte) digest == small[0]
                 && (byte) (digest >>> 8) == small[1]
@@ -255,7 +258,7 @@ public final class PduDecoder {
         return isFilled(now, bytes);
     }
 
-    /** The same for data that is not kept; its checksum is made on the way. */
+    /** Like {@link #fill}, for discarded data, whose checksum is still computed. */
     private boolean skip(ByteBuf in, int bytes) {
         int now = Math.min(in.readableBytes(), bytes - filled);
         if (dataDigest) {

@@ -11,13 +11,13 @@ public final class PduEncoder {
     private boolean headerDigest;
     private boolean dataDigest;
 
-    /** What holds from the next PDU on. */
+    /** Sets the parameters for the following PDUs. */
     public void configure(boolean withHeaderDigest, boolean withDataDigest) {
         headerDigest = withHeaderDigest;
         dataDigest = withDataDigest;
     }
 
-    /** Most bytes that a PDU with so much data takes. */
+    /** Returns the maximum size of a PDU with this much data. */
     public static int bytesMax(int dataBytes) {
         return Bhs.BYTES + Bhs.padded(dataBytes) + 2 * PduDecoder.DIGEST_BYTES;
     }
@@ -38,7 +38,8 @@ public final class PduEncoder {
         int padding = Bhs.padded(length) - length;
         out.writeZero(padding);
         if (dataDigest) {
-            // of what was verified, not of the copy: the initiator finds what is wrong with that
+            // computed from the verified data, not the copy, so that the initiator detects a bad
+            // copy
             out.writeIntLE(
                     Crc32c.combine(
                             data.knownCrc32c(0, length), Crc32c.of(PADDING, 0, padding), padding));

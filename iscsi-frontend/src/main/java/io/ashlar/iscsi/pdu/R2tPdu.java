@@ -6,8 +6,8 @@ import io.netty.buffer.ByteBuf;
  * Ready To Transfer, RFC 7143 section 11.8. No data segment.
  *
  * @param statSn the next StatSN, which it does not use up
- * @param bufferOffset where in the command's data the wanted part begins, bytes
- * @param length how much is wanted, bytes, at most MaxBurstLength
+ * @param bufferOffset the byte offset of the requested data @param length the requested bytes, at
+ *     most MaxBurstLength
  */
 public record R2tPdu(
         long lun,

@@ -60,7 +60,7 @@ public record ScsiCommandPdu(
                 additional.length == 0 ? cdb : withExtension(cdb, additional));
     }
 
-    /** Walks the additional headers; a type that is not an extended CDB is passed over. */
+    /** Parses the additional headers, skipping all but an extended CDB. */
     private static byte[] withExtension(byte[] cdb, byte[] additional) {
         byte[] whole = cdb;
         int at = 0;
@@ -115,7 +115,7 @@ public record ScsiCommandPdu(
         return "ScsiCommandPdu" + header() + ", cdb=" + HexFormat.of().formatHex(cdb) + "]";
     }
 
-    /** All but the CDB, in words. */
+    /** Formats all fields except the CDB. */
     private String header() {
         return "[immediate="
                 + immediate

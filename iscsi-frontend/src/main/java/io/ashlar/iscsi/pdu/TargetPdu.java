@@ -4,7 +4,7 @@ import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What targets send. The data segment travels beside the header.
+ * The header of a PDU from a target. The data segment is passed separately.
  *
  * <pre>
  * 20h NOP-In                    {@link NopInPdu}                   11.19
@@ -38,7 +38,7 @@ public sealed interface TargetPdu
     /**
      * Decodes a header of {@link Bhs#BYTES} bytes from index 0.
      *
-     * @throws WireFormatException if it is none that a target sends
+     * @throws WireFormatException if the opcode is not a target's
      */
     static TargetPdu decode(ByteBuf header) {
         int opcode = header.getByte(Bhs.OPCODE) & Bhs.OPCODE_MASK;

@@ -28,7 +28,10 @@ public record TaskManagementRequestPdu(
     public static final int TARGET_COLD_RESET = 7;
     public static final int TASK_REASSIGN = 8;
 
-    /** From here on RFC 7144 section 4.1: only where iSCSIProtocolLevel is 2 or more. */
+    /**
+     * This and the following functions are from RFC 7144 section 4.1, and need iSCSIProtocolLevel
+     * 2.
+     */
     public static final int QUERY_TASK = 9;
 
     public static final int QUERY_TASK_SET = 10;

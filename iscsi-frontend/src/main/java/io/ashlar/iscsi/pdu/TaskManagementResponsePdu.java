@@ -16,7 +16,7 @@ public record TaskManagementResponsePdu(
     public static final int REASSIGNMENT_NOT_SUPPORTED = 4;
     public static final int NOT_SUPPORTED = 5;
 
-    /** What a query asks for is there, RFC 7144. */
+    /** The queried task or event exists, RFC 7144. */
     public static final int FUNCTION_SUCCEEDED = 7;
 
     public static final int FUNCTION_REJECTED = 255;

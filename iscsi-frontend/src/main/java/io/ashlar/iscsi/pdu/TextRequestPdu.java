@@ -5,9 +5,9 @@ import io.netty.buffer.ByteBuf;
 /**
  * Text Request, RFC 7143 section 11.10.
  *
- * @param last the F bit: the initiator has nothing more to say
- * @param continued the C bit: the text goes on in the next PDU
- * @param targetTransferTag {@link Bhs#RESERVED_TAG} begins an exchange, else it goes on
+ * @param last the F bit: the initiator's last request of the exchange
+ * @param continued the C bit: the text continues in the next PDU
+ * @param targetTransferTag {@link Bhs#RESERVED_TAG} starts an exchange; any other continues one
  */
 public record TextRequestPdu(
         boolean immediate,

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 /** A header with an opcode that no initiator may send; it is answered with a Reject. */
 public record UnknownPdu(int opcode, int initiatorTaskTag) implements InitiatorPdu {
 
-    /** Nothing is known of a CmdSN. */
+    /** Its CmdSN is unknown. */
     @Override
     public boolean immediate() {
         return true;

@@ -34,9 +34,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every command that this target knows: name, operation code, service action, CDB length and usage
- * bits (what REPORT SUPPORTED OPERATION CODES tells), and what carries it out. A command that is
- * not here is answered with INVALID COMMAND OPERATION CODE.
+ * All supported commands: name, operation code, service action, CDB length and usage bits (for
+ * REPORT SUPPORTED OPERATION CODES), and handler. Any other command gets INVALID COMMAND OPERATION
+ * CODE.
  */
 final class CommandTable {
     /** Service action of a command that has none. */
@@ -44,13 +44,13 @@ final class CommandTable {
 
     private static final int MAINTENANCE_OUT = 0xA4;
 
-    /** Carries a command out; the CDB's reserved and unsupported bits were checked. */
+    /** Executes a command whose reserved and unsupported CDB bits have been checked. */
     @FunctionalInterface
     interface Handler {
         void run(ScsiNexus nexus, LogicalUnit unit, ScsiTask task);
     }
 
-    /** When unit attentions and missing logical units do not stop a command, SAM-5 5.14. */
+    /** Whether a pending unit attention stops a command, SAM-5 5.14. */
     enum Access {
         /** Needs a logical unit without a pending unit attention. */
         NORMAL,
@@ -68,7 +68,7 @@ final class CommandTable {
             return usage.length;
         }
 
-        /** Whether the unit has it: only explicit ALUA has SET TARGET PORT GROUPS. */
+        /** Whether the unit supports the command. SET TARGET PORT GROUPS needs explicit ALUA. */
         boolean isOffered(LogicalUnit unit) {
             return opcode != MAINTENANCE_OUT || unit.volume().explicitAlua();
         }
@@ -286,7 +286,7 @@ final class CommandTable {
                             "b7 1f ff ff ff ff ff ff ff ff 00 00",
                             Defects::read12));
 
-    /** By operation code; commands that share one are apart by service action. */
+    /** Indexed by operation code. Commands that share one differ in service action. */
     private static final Command[][] BY_OPCODE = new Command[256][];
 
     static {
@@ -306,7 +306,7 @@ final class CommandTable {
         return BY_OPCODE[opcode];
     }
 
-    /** The command that a CDB asks for; null if there is none. */
+    /** Returns a CDB's command, or null if it is unsupported. */
     static @Nullable Command find(byte[] cdb) {
         int action = cdb[1] & 0x1F;
         for (Command command : BY_OPCODE[cdb[0] & 0xFF]) {

@@ -5,17 +5,17 @@ import io.ashlar.iscsi.scsi.task.Cdb;
 import java.util.Set;
 
 /**
- * How long commands may take, for the command timeouts descriptor of REPORT SUPPORTED OPERATION
- * CODES, SPC-4 section 6.35.4. A host that gives a command up sooner than recommended may do so
- * while the cluster replaces a node; one that waits as long outlives every command that was held
- * back on its way, since an owner takes none that is older than 8 s (docs/protocol.md, "Tickets").
+ * Command durations for the command timeouts descriptor of REPORT SUPPORTED OPERATION CODES, SPC-4
+ * section 6.35.4. A host with a shorter timeout may abort a command during a node failover. The
+ * recommended timeouts exceed the lifetime of any delayed command, since an owner accepts none
+ * older than 8 s (docs/protocol.md, "Tickets").
  */
 enum CommandTimeouts {
-    /** Answered by the node that it came by, at most after one look at the control state. */
+    /** Answered by the ingress, with at most one read of the control state. */
     LOCAL(1, 10),
     /** Needs the volume's owner and placement groups, which may have to be replaced first. */
     CLUSTER(5, 30),
-    /** Reads or writes more than hosts move with one command, before it is answered. */
+    /** Reads or writes more data than a host transfers with one command. */
     LONG(15, 60);
 
     /** Bytes of the descriptor, its length field included. */
@@ -25,13 +25,13 @@ enum CommandTimeouts {
     private static final int READ_CAPACITY_16 = 0x10;
     private static final int EXTENDED_COPY = 0x83;
 
-    /** TEST UNIT READY to REPORT LUNS, and what tells of the unit and of its commands. */
+    /** TEST UNIT READY, REPORT LUNS, and the commands that describe the unit. */
     private static final Set<Integer> LOCAL_OPCODES =
             Set.of(
                     0x00, 0x03, 0x12, 0x1A, 0x1B, 0x1C, 0x1E, 0x25, 0x34, 0x37, 0x4D, 0x5A, 0x84,
                     0x90, 0xA0, 0xA3, 0xB7);
 
-    /** FORMAT UNIT, which waits for all that others have asked for, WRITE SAME and UNMAP. */
+    /** FORMAT UNIT, which waits for all other hosts' commands, WRITE SAME and UNMAP. */
     private static final Set<Integer> LONG_OPCODES = Set.of(0x04, 0x41, 0x42, 0x93);
 
     private final int nominalSeconds;
@@ -45,7 +45,7 @@ enum CommandTimeouts {
     static CommandTimeouts of(Command command) {
         int opcode = command.opcode();
         if (opcode == SERVICE_ACTION_IN_16) {
-            // GET LBA STATUS reads what it tells of
+            // GET LBA STATUS reads the blocks that it reports
             return command.action() == READ_CAPACITY_16 ? LOCAL : LONG;
         }
         if (LOCAL_OPCODES.contains(opcode)) {

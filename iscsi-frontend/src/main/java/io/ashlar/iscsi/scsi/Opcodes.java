@@ -71,7 +71,7 @@ final class Opcodes {
             return;
         }
         boolean extended = (cdb[2] & EXTENDED_FUNCTIONS) != 0;
-        byte[] data = new byte[extended ? 16 : 4]; // no time-outs are told: TMFTMOV is 0
+        byte[] data = new byte[extended ? 16 : 4]; // no timeouts are reported: TMFTMOV is 0
         data[0] = (byte) (FUNCTIONS | (task.hasQueries() ? QUERY_TASK : 0));
         data[1] = (byte) (task.hasQueries() ? QUERIES : 0);
         data[3] = (byte) (data.length - 4);

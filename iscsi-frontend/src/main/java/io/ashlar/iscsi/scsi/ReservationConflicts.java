@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * and SPC-2 table 10 for RESERVE and RELEASE.
  */
 final class ReservationConflicts {
-    /** How a command stands to reservations. */
+    /** How a command interacts with reservations. */
     enum Rule {
         /** Never conflicts. */
         FREE,
-        /** The volume's owner checks it with the data that it moves, and what it changes. */
+        /** The volume's owner checks it, together with its data transfer or change. */
         AT_OWNER,
-        /** Conflicts with what SPC-2 reserved. */
+        /** Conflicts only with an SPC-2 reservation. */
         SPC2,
         /** Conflicts as a read does. */
         READ,
@@ -48,7 +48,7 @@ final class ReservationConflicts {
     private static final int POWER_CONDITION_MASK = 0xF0;
     private static final int PREVENT_MASK = 0x03;
 
-    /** By operation code; what is not here is AT_OWNER. */
+    /** By operation code. The default is AT_OWNER. */
     private static final Map<Integer, Rule> RULES =
             Map.ofEntries(
                     Map.entry(TEST_UNIT_READY, Rule.SPC2),
@@ -82,7 +82,7 @@ final class ReservationConflicts {
 
     private ReservationConflicts() {}
 
-    /** How one command stands, with what its CDB asks for. */
+    /** Returns the rule for a command with the given CDB. */
     static Rule rule(Command command, byte[] cdb) {
         boolean isFree =
                 switch (command.opcode()) {
@@ -101,8 +101,8 @@ final class ReservationConflicts {
     }
 
     /**
-     * Goes on unless a reservation is in the way. A conflict by this node's view is asked about
-     * again: the reservation may have been released already.
+     * Continues unless a reservation conflicts. A conflict in this node's view is rechecked after a
+     * read barrier, since the reservation may already be released.
      */
     static void ifFree(Command command, LogicalUnit unit, ScsiTask task, Runnable then) {
         AccessKind kind = kind(rule(command, task.cdb()));

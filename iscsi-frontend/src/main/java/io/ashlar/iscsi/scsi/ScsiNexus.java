@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * CDB and hands over to the command's handler. Owned by the session's shard.
  */
 public final class ScsiNexus implements CopyNexus {
-    /** UADE DEPTH: so many conditions are pending, SAM-5 table 56. */
+    /** UADE DEPTH: the number of pending conditions, SAM-5 table 56. */
     private static final int DEPTH_ONE = 0x10;
 
     private static final int DEPTH_MORE = 0x20;
@@ -54,7 +54,7 @@ public final class ScsiNexus implements CopyNexus {
     private final TreeMap<Integer, LogicalUnit> units = new TreeMap<>();
     private final CopyLog copies = new CopyLog();
 
-    /** The same with the system's randomness and time. */
+    /** Uses the system's random source and clock. */
     public ScsiNexus(
             VolumeService volumes,
             String host,
@@ -65,11 +65,11 @@ public final class ScsiNexus implements CopyNexus {
     }
 
     /**
-     * @param host whose mapping counts
+     * @param host the host whose mappings apply
      * @param initiatorPort its initiator port, {@code name,i,0xISID}
-     * @param targetName goes into the SCSI name strings
-     * @param nonces what makes tokens hard to guess
-     * @param clock what hosts are told of the time
+     * @param targetName used in the SCSI name strings
+     * @param nonces makes tokens unguessable
+     * @param clock the time reported to hosts
      */
     public ScsiNexus(
             VolumeService volumes,
@@ -124,18 +124,18 @@ public final class ScsiNexus implements CopyNexus {
         return units;
     }
 
-    /** The volume at a LUN as the initiator sends it; null if there is none. */
+    /** Returns the volume at an encoded LUN, or null. */
     public @Nullable VolumeId volumeAt(long lun) {
         LogicalUnit unit = units.get(Lun.decode(lun));
         return unit == null ? null : unit.volume().id();
     }
 
-    /** Whether there is a unit at a LUN as the initiator sends it. */
+    /** Whether there is a unit at an encoded LUN. */
     public boolean hasUnit(long lun) {
         return units.containsKey(Lun.decode(lun));
     }
 
-    /** Whether errors of a LUN are told in descriptor format (D_SENSE). */
+    /** Whether a LUN reports sense data in descriptor format (D_SENSE). */
     public boolean hasDescriptorSense(long lun) {
         LogicalUnit unit = units.get(Lun.decode(lun));
         return unit != null && unit.hasDescriptorSense();
@@ -155,8 +155,9 @@ public final class ScsiNexus implements CopyNexus {
     }
 
     /**
-     * What a unit has to tell, as Additional Response Information of QUERY ASYNCHRONOUS EVENT
-     * (SAM-5 section 7.10): one or more, and the sense key and code of the first; 0 if nothing.
+     * Returns a unit's Additional Response Information for QUERY ASYNCHRONOUS EVENT (SAM-5 section
+     * 7.10): whether one or more unit attentions are pending, and the first one's sense key and
+     * code. 0 if there is none.
      */
     public int pendingAttention(long lun) {
         LogicalUnit unit = units.get(Lun.decode(lun));
@@ -173,7 +174,8 @@ public final class ScsiNexus implements CopyNexus {
         byte[] cdb = task.cdb();
         Command command = CommandTable.find(cdb);
         if (command == null) {
-            // a service action that is not there is a field of a command that is, SPC-4 section 4.3
+            // an unsupported service action of a supported opcode is an invalid field, SPC-4
+            // section 4.3
             Sense unknown =
                     CommandTable.withOpcode(cdb[0] & 0xFF).length > 0
                             ? Sense.INVALID_FIELD_IN_CDB
@@ -182,7 +184,7 @@ public final class ScsiNexus implements CopyNexus {
             return;
         }
         if (command.access() == Access.PAST_ATTENTION) {
-            // these are rare, and tell of what is mapped
+            // these commands are rare, and report the current mappings
             refresh();
         }
         LogicalUnit unit = units.get(Lun.decode(task.lun()));
@@ -222,7 +224,8 @@ public final class ScsiNexus implements CopyNexus {
                     switch (result) {
                         case IoResult.Done ok -> done.accept(ok);
                         case IoResult.Miscompared _ -> task.check(Sense.MISCOMPARE);
-                        case IoResult.Kept _ -> task.check(Sense.INTERNAL); // nobody asked for it
+                        case IoResult.Kept _ ->
+                                task.check(Sense.INTERNAL); // not a result of this request
                         case IoResult.Failed(IoError error) -> fail(task, request, error);
                     }
                 });
@@ -269,7 +272,7 @@ public final class ScsiNexus implements CopyNexus {
         }
     }
 
-    /** Another nexus took something of this one's. */
+    /** Another nexus removed this one's registration or reservation. */
     public void onReservationsChanged(VolumeId volume, Notice.Kind kind) {
         raise(
                 volume,
@@ -294,24 +297,24 @@ public final class ScsiNexus implements CopyNexus {
         raise(volume, UnitAttention.INQUIRY_CHANGED);
     }
 
-    /** The caching mode page says something else now, and so does the extended INQUIRY page. */
+    /** The caching mode page and the extended INQUIRY page have changed. */
     public void onCachingChanged(VolumeId volume) {
         refresh();
         raise(volume, UnitAttention.INQUIRY_CHANGED);
         raise(volume, UnitAttention.MODE_CHANGED);
     }
 
-    /** Somebody else has protected the volume from being written, or ended that. */
+    /** Another nexus or an operator changed the volume's write protection. */
     public void onProtectionChanged(VolumeId volume) {
         raise(volume, UnitAttention.MODE_CHANGED);
     }
 
-    /** The threshold of mode page 1Ch/02h was reached; it is one for all units. */
+    /** The threshold of mode page 1Ch/02h, which all units share, was reached. */
     public void onRoomScarce() {
         units.values().forEach(unit -> unit.raise(UnitAttention.ROOM_SCARCE));
     }
 
-    /** That threshold, which is a share of all room, is at another count. */
+    /** That threshold's count has changed with the total capacity. */
     public void onRoomChanged() {
         units.values().forEach(unit -> unit.raise(UnitAttention.MODE_CHANGED));
     }

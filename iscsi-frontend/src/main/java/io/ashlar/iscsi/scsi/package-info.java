@@ -1,8 +1,8 @@
 /**
- * The SCSI command set, SPC-4 and SBC-3, of a logical unit that is a volume. No I/O of its own.
- * {@link io.ashlar.iscsi.scsi.ScsiNexus} takes a command, and {@code CommandTable} says which class
- * of which package carries it out: {@code block} (data), {@code inquiry} (what is there, and how it
- * is set), {@code copy} and {@code reservation}. All of them rest on {@code task}.
+ * The SCSI command set, SPC-4 and SBC-3, for volumes. It does no I/O itself. {@link
+ * io.ashlar.iscsi.scsi.ScsiNexus} accepts a command, and {@code CommandTable} maps it to a handler
+ * in {@code block} (data), {@code inquiry} (description and settings), {@code copy} or {@code
+ * reservation}. All of them depend on {@code task}.
  */
 @NullMarked
 package io.ashlar.iscsi.scsi;

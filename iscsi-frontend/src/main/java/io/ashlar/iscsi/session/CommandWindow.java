@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * CmdSN, ExpCmdSN and MaxCmdSN, RFC 7143 section 4.2.2.1: commands are delivered in the order of
- * their CmdSN; those that come early wait here, those outside of the window are ignored. MaxCmdSN
- * goes up by one with each command that ends, so that never more than the window are in progress.
+ * CmdSN, ExpCmdSN and MaxCmdSN, RFC 7143 section 4.2.2.1. Commands are delivered in CmdSN order:
+ * early ones wait here, and those outside the window are ignored. MaxCmdSN advances by one for each
+ * completed command, so the window size bounds the commands in progress.
  */
 final class CommandWindow {
     private final int size;
@@ -23,13 +23,13 @@ final class CommandWindow {
 
     private int max;
 
-    /** Immediate requests that wait for all that comes before them. */
+    /** Immediate requests that wait for all commands with a lower CmdSN. */
     private final List<Awaiting> awaiting = new ArrayList<>(0);
 
     private record Awaiting(int cmdSn, Runnable action) {}
 
     /**
-     * @param size a power of two, so that slots stay apart where the numbers wrap
+     * @param size a power of two, so that slots do not collide when CmdSN wraps around
      */
     CommandWindow(int size, int firstCmdSn, SessionRules rules) {
         Check.argument(Integer.bitCount(size) == 1, "command window of %s", size);
@@ -48,7 +48,7 @@ final class CommandWindow {
         return max;
     }
 
-    /** Whether a command with this number is to be taken: inside of the window and not here yet. */
+    /** Whether the CmdSN is inside the window and has not been received yet. */
     boolean accepts(int cmdSn) {
         return isExecutedAgain(cmdSn)
                 || (SerialNumber.isWithin(cmdSn, expected, max) && early[slot(cmdSn)] == null);
@@ -73,7 +73,9 @@ final class CommandWindow {
         deliverEarly();
     }
 
-    /** Takes a number as received whose command will not come: ABORT TASK, section 11.5.5. */
+    /**
+     * Treats a CmdSN as received although its command has not arrived: ABORT TASK, section 11.5.5.
+     */
     void consider(int cmdSn) {
         if (accepts(cmdSn)) {
             deliver(cmdSn, this::finished);
@@ -81,8 +83,8 @@ final class CommandWindow {
     }
 
     /**
-     * Runs it when all with a lower CmdSN are here: they may come by other connections. At once if
-     * they are, or if the number is none that an initiator can have reached.
+     * Runs the action once all commands with a lower CmdSN have arrived, on any connection. Runs it
+     * immediately if they have, or if the CmdSN is outside the window.
      */
     void whenReached(int cmdSn, Runnable action) {
         if (SerialNumber.isWithin(cmdSn, expected + 1, max + 1)) {
@@ -92,7 +94,10 @@ final class CommandWindow {
         }
     }
 
-    /** There is no connection left by which anything could come that is waited for. */
+    /**
+     * Runs the waiting actions, because no connection is left that could deliver the missing
+     * commands.
+     */
     void stopWaiting() {
         List<Awaiting> all = List.copyOf(awaiting);
         awaiting.clear();

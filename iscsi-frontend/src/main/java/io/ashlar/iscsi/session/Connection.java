@@ -26,12 +26,12 @@ import io.ashlar.volume.HostConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The full feature phase of one connection: dispatches its requests, numbers what it sends, and
- * answers. Commands are the {@link Session}'s, but their data and status go by the connection that
- * they came by (RFC 7143 section 4.2.5.1). Owned by the session's shard.
+ * The full feature phase of one connection: dispatches requests, assigns StatSN, and sends
+ * responses. Commands belong to the {@link Session}, but their data and status use the connection
+ * on which they arrived (RFC 7143 section 4.2.5.1). Owned by the session's shard.
  */
 final class Connection {
-    /** Text and ping data that wait for their turn, by one connection. */
+    /** Per-connection limit on text and ping data that arrived ahead of its CmdSN. */
     private static final int EARLY_BYTES_MAX = 64 * 1024;
 
     private final Session session;
@@ -47,31 +47,31 @@ final class Connection {
     private final Deliveries deliveries = new Deliveries(this::onDelivered);
     private @Nullable HostConnection host;
 
-    /** The command whose header is there, and the rest is not; it may hold memory already. */
+    /** The command whose header has arrived but whose data has not; it may already hold memory. */
     private @Nullable Task arriving;
 
-    /** Text and ping data that have come before their turn. */
+    /** Text and ping data that arrived ahead of its CmdSN. */
     private int earlyBytes;
 
     private int statSn;
 
-    /** Longest data segment that the initiator takes now. */
+    /** The initiator's current MaxRecvDataSegmentLength. */
     private int segmentBytesMax;
 
-    /** The target shuts down, and has asked the initiator to log out. */
+    /** The target is shutting down and has requested a logout. */
     private boolean isLogoutWanted;
 
     private boolean ended;
 
-    /** What the transport's machine does for the connection. */
+    /** Callbacks into the connection's state machine. */
     interface Lifecycle {
-        /** The initiator has logged out: close once all is sent. */
+        /** The initiator has logged out: close after all output is sent. */
         void onLogout();
 
-        /** The connection must end; the initiator is told. */
+        /** Closes the connection after notifying the initiator. */
         void onFatal(String reason);
 
-        /** The connection ends without a word. */
+        /** Closes the connection without notifying the initiator. */
         void drop(String reason);
 
         /** A copy of the header of the PDU that is being handled. */
@@ -79,7 +79,7 @@ final class Connection {
     }
 
     /**
-     * @param parameters what holds on this connection
+     * @param parameters the parameters negotiated for this connection
      */
     Connection(
             Session session,
@@ -118,7 +118,7 @@ final class Connection {
         return segmentBytesMax;
     }
 
-    /** What is sent from here on goes by another length. */
+    /** Changes the segment length for all PDUs sent from now on. */
     void segmentBytesMax(int bytes) {
         segmentBytesMax = bytes;
     }
@@ -144,7 +144,7 @@ final class Connection {
         return deliveries;
     }
 
-    /** Its counterpart below; a discovery session has none. */
+    /** The volume service's handle for this connection; a discovery session has none. */
     HostConnection host() {
         return java.util.Objects.requireNonNull(host, "a connection of a normal session");
     }
@@ -153,12 +153,12 @@ final class Connection {
         return ended;
     }
 
-    /** Commands may come. */
+    /** Starts accepting commands. */
     void open(Association association) {
         host = association.openConnection(new ConnectionProof.Pings(pings::request));
     }
 
-    /** Whether the initiator has shown that it has all statuses that went by this connection. */
+    /** Whether the initiator has acknowledged all statuses sent on this connection. */
     boolean isConfirmed() {
         return host == null || deliveries.isComplete(statSn);
     }
@@ -170,7 +170,7 @@ final class Connection {
         }
     }
 
-    /** Bytes were read from the socket; comes before what is in them. */
+    /** Called for each socket read, before its PDUs are handled. */
     void onRead(int bytes, boolean queueEmpty) {
         HostConnection open = host;
         if (open != null) {
@@ -178,7 +178,7 @@ final class Connection {
         }
     }
 
-    /** What a command gets whose first byte has just come. */
+    /** The stamp for a command whose first byte has just arrived. */
     long stamp() {
         HostConnection open = host;
         return open == null ? 0 : open.stamp();
@@ -187,9 +187,9 @@ final class Connection {
     // ---- requests
 
     /**
-     * The header of a PDU is there.
+     * Handles a PDU header.
      *
-     * @return the task that it begins, if it does
+     * @return the task that it starts, if any
      */
     @Nullable Task onHeader(InitiatorPdu pdu, DataArea area, long stamp) {
         deliveries.onPdu(pdu);
@@ -206,7 +206,7 @@ final class Connection {
             case DataOutPdu data -> {
                 Task task = taskOf(data, area.length());
                 if (task == null) {
-                    // of a task that was aborted, or that has ended: it may still come
+                    // data for an aborted or completed task may still arrive
                     area.skip();
                 } else {
                     task.onDataHeader(data, area);
@@ -237,7 +237,7 @@ final class Connection {
     /** A PDU is complete; {@code begun} is the task that its header began. */
     void onPdu(InitiatorPdu pdu, DataArea area, boolean intact, @Nullable Task begun) {
         if (!intact && !(pdu instanceof DataOutPdu)) {
-            // RFC 7143 section 7.7; with ErrorRecoveryLevel 0 the way on is a new session
+            // RFC 7143 section 7.7; ErrorRecoveryLevel 0 recovers with a new session
             reject(RejectPdu.DATA_DIGEST_ERROR);
             lifecycle.onFatal("data digest is wrong");
             return;
@@ -282,9 +282,9 @@ final class Connection {
     }
 
     /**
-     * Runs what does not last: at once if it is immediate, else in the order of CmdSN.
+     * Runs a short action: immediately for an immediate PDU, otherwise in CmdSN order.
      *
-     * @param bytes what it holds until then
+     * @param bytes the memory that it holds while waiting
      */
     private void inOrder(InitiatorPdu pdu, int cmdSn, int bytes, Runnable action) {
         CommandWindow window = session.window();
@@ -314,7 +314,7 @@ final class Connection {
             return;
         }
         if (begun != null) {
-            // its place was taken by way of another connection while its data came
+            // another connection took its tag or CmdSN while its data was arriving
             begun.abandon();
         }
         refuse(command);
@@ -378,7 +378,7 @@ final class Connection {
         if (ended) {
             return;
         }
-        // answered when nothing of what ends can take effect any more
+        // respond only when none of the aborted commands can take effect any more
         Runnable answer =
                 () -> {
                     answer(logout, LogoutResponsePdu.CLOSED);
@@ -394,7 +394,10 @@ final class Connection {
         }
     }
 
-    /** Also of one that is gone already: initiators clean up so after a connection is lost. */
+    /**
+     * Also handles a connection that is already closed: initiators clean up this way after losing
+     * one.
+     */
     private void onLogoutOfOther(LogoutRequestPdu logout) {
         Connection other = session.connection(logout.cid());
         if (other != null) {
@@ -425,7 +428,7 @@ final class Connection {
                         parameters.defaultTime2Retain()));
     }
 
-    // ---- answers
+    // ---- responses
 
     void send(TargetPdu pdu) {
         effects.send(pdu, Payload.EMPTY);
@@ -486,7 +489,10 @@ final class Connection {
         }
     }
 
-    /** Data-In PDUs without status, then CHECK CONDITION: the residual tells what did not come. */
+    /**
+     * Data-In PDUs without status, then CHECK CONDITION; the residual is the data that was not
+     * sent.
+     */
     void respondBehindData(Task task, Payload data, Payload sense) {
         if (ended) {
             return;
@@ -496,7 +502,7 @@ final class Connection {
         respond(task, ScsiStatus.CHECK_CONDITION, sense, bytes, sent);
     }
 
-    /** Gives the number of PDUs. */
+    /** Returns the number of PDUs. */
     private int sendData(Task task, Payload data, int bytes, boolean withStatus) {
         long residual = withStatus ? data.length() - task.expectedRead() : 0;
         int segmentMax = segmentBytesMax;
@@ -538,11 +544,11 @@ final class Connection {
                 Payload.of(lifecycle.headerBytes()));
     }
 
-    // ---- the end
+    // ---- termination
 
     /**
-     * Tells the initiator that the connection will be dropped, and all others with it if it is the
-     * last, section 11.9.
+     * Notifies the initiator that this connection will be dropped, or the whole session if it is
+     * the last one, section 11.9.
      */
     void announceEnd() {
         announceEnd(
@@ -560,8 +566,8 @@ final class Connection {
     }
 
     /**
-     * Asks the initiator to log out. Commands that are being carried out when it does so end as
-     * they would have; without such a request a logout ends them.
+     * Requests a logout. Commands that are executing at the logout complete normally; an
+     * unrequested logout aborts them.
      */
     void requestLogout(int seconds) {
         isLogoutWanted = true;
@@ -584,7 +590,10 @@ final class Connection {
         }
     }
 
-    /** Ends its tasks, and the session if it is the last; {@code done} as in {@link Session}. */
+    /**
+     * Aborts the connection's tasks, and ends the session if this is its last connection; {@code
+     * done} as in {@link Session}.
+     */
     void end(Runnable done) {
         stop();
         session.leave(this, done);
@@ -600,7 +609,10 @@ final class Connection {
         }
     }
 
-    /** The session goes on; {@code done} runs when nothing of this one can take effect any more. */
+    /**
+     * Closes this connection only; {@code done} runs when none of its commands can take effect any
+     * more.
+     */
     void close(Runnable done) {
         HostConnection open = host;
         if (open == null) {

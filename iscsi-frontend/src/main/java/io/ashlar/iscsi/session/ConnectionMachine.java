@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Life of one iSCSI target connection, RFC 7143 section 8.1. Owned by one {@link Shard}; not
- * thread-safe; does no I/O.
+ * State machine of one iSCSI target connection, RFC 7143 section 8.1. Owned by one {@link Shard};
+ * not thread-safe; does no I/O.
  *
  * <pre>
  *   XPT_UP ──login request──► IN_LOGIN ──agreed──► ASSOCIATING ──fenced──► LOGGED_IN
@@ -36,7 +36,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     /** Data segments during login, RFC 7143 section 13.12, in bytes. */
     private static final int LOGIN_DATA_BYTES_MAX = 8192;
 
-    /** How long a discovery session may last, in seconds. It has one question to ask. */
+    /** Maximum duration of a discovery session, in seconds. */
     static final int DISCOVERY_SECONDS_MAX = 60;
 
     enum State {
@@ -48,20 +48,20 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         CLOSED
     }
 
-    /** What happens to a connection beside the PDUs that it receives. */
+    /** Connection events other than received PDUs. */
     public sealed interface Event {
-        /** The transport is gone. */
+        /** The socket is closed. */
         record TransportLost(String reason) implements Event {}
 
-        /** What was sent has left; more may follow. */
+        /** The socket is writable again. */
         record Writable() implements Event {}
 
         /** A second has passed. */
         record Tick() implements Event {}
 
         /**
-         * The target is about to shut down: the initiator is to log out within so many seconds,
-         * after which {@link Shutdown} comes.
+         * The target is about to shut down: the initiator has this many seconds to log out before
+         * {@link Shutdown}.
          */
         record LogoutWanted(int seconds) implements Event {}
 
@@ -81,7 +81,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private long stamp;
     private int ticks;
 
-    /** Since the login was over. */
+    /** Seconds since login. */
     private int age;
 
     /**
@@ -100,23 +100,23 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         return state;
     }
 
-    /** Commands that wait for memory or for their turn. */
+    /** Commands that wait for memory or for task ordering. */
     int waitingCount() {
         return connection == null ? 0 : connection.session().waitingCount();
     }
 
-    /** Whether the login is over, one way or the other. */
+    /** Whether the login has succeeded or failed. */
     public boolean isPastLogin() {
         return state != State.XPT_UP && state != State.IN_LOGIN;
     }
 
-    /** For the transport: digests and limits of what is received from here on. */
+    /** Called by the transport: sets the digests and the segment limit for input from now on. */
     public void configureDecoder(boolean headerDigest, boolean dataDigest, int bytesMax) {
         decoder.configure(headerDigest, dataDigest, bytesMax);
     }
 
     /**
-     * Takes what was read from the socket; borrows it.
+     * Handles bytes read from the socket; the caller releases the buffer.
      *
      * @param queueEmpty whether the read emptied the socket's receive queue
      */
@@ -125,8 +125,8 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         Connection running = connection;
         if (running != null && state == State.LOGGED_IN) {
             ticks = 0;
-            // told before the commands are stamped that these bytes hold; what was left of the
-            // read before has its stamp already
+            // report the read before stamping the commands in it; a command that began in an
+            // earlier read already has its stamp
             running.onRead(in.readableBytes(), queueEmpty);
         }
         decoder.decode(in);
@@ -226,7 +226,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             return;
         }
         if (!session.shard().isCurrent()) {
-            // it began after this login, so nobody can have told the initiator of it
+            // the session was created after this login began, so the initiator cannot know its TSIH
             refuse(agreed, LoginStatus.CANNOT_INCLUDE_IN_SESSION);
             return;
         }
@@ -247,10 +247,10 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** The session has taken in the connection, or has not. */
+    /** The session has accepted or rejected the connection. */
     private void onAnswer(LoginOutcome.Established agreed, Connection begins, LoginStatus status) {
         if (state != State.ASSOCIATING) {
-            return; // gone meanwhile
+            return; // closed in the meantime
         }
         if (status == LoginStatus.SUCCESS) {
             onEstablished(agreed, begins);
@@ -298,14 +298,14 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         r.status()),
                 agreed.text());
         SessionParameters parameters = agreed.parameters();
-        // the last login response is without digests still, section 6.3.4
+        // the last login response has no digests yet, section 6.3.4
         effects.configure(
                 parameters.headerDigest(),
                 parameters.dataDigest(),
                 parameters.maxReceiveDataSegmentLength());
     }
 
-    // ---- the end
+    // ---- termination
 
     private void onTick() {
         ticks++;
@@ -326,7 +326,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                 if (discovery && age > DISCOVERY_SECONDS_MAX) {
                     drop("discovery took more than " + DISCOVERY_SECONDS_MAX + " s");
                 } else if (ticks > idle + target.limits().answerSeconds()) {
-                    drop("no sign of life for " + ticks + " s");
+                    drop("no response for " + ticks + " s");
                 } else if (ticks == idle && !discovery && !running.pings().isUnderWay()) {
                     running.pings().request(() -> {});
                 }
@@ -335,7 +335,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** Who has no commands has nothing to bring to an end. */
+    /** A connection without commands is closed immediately. */
     private void onLogoutWanted(int seconds) {
         Connection running = connection;
         if (state == State.LOGGED_IN
@@ -347,7 +347,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** All connections of the session go together, so that each initiator is told of all. */
+    /**
+     * Closes all connections of the session together, so that the initiator is notified on each.
+     */
     private void onShutdown() {
         String reason = "target shuts down";
         if (state == State.LOGGED_IN && connection != null) {
@@ -374,7 +376,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** Ends the connection against the initiator's will, with the one line that says why. */
+    /** Closes the connection from the target's side and logs the reason. */
     private void drop(String reason) {
         if (state == State.CLOSED) {
             return;
@@ -405,7 +407,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         state = next;
     }
 
-    /** The whole diagram. */
+    /** The transitions of the class comment's diagram. */
     static boolean isLegal(State from, State to) {
         return switch (from) {
             case XPT_UP -> to == State.IN_LOGIN || to == State.CLOSED;
@@ -417,7 +419,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         };
     }
 
-    /** What the full feature phase may do to the transport. */
+    /** The transport operations available to the full feature phase. */
     private final class Lifecycle implements Connection.Lifecycle {
         @Override
         public void onLogout() {

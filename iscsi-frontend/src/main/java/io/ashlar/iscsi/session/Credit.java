@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * In-flight bytes of one connection. Who asks for more than there is waits its turn, so there are
- * never more waiting than commands in the window. Owned by the connection's shard.
+ * Limits the in-flight bytes of one connection. Requests that do not fit wait in FIFO order; the
+ * command window bounds their number. Owned by the connection's shard.
  */
 final class Credit {
     private record Waiting(Task task, long bytes, Runnable next) {}
@@ -16,14 +16,15 @@ final class Credit {
     private long used;
 
     /**
-     * @param isWritable whether the initiator takes what it was sent; if not, nobody is let in
+     * @param isWritable whether the initiator is reading its responses; if not, no request is
+     *     admitted
      */
     Credit(long bytesMax, BooleanSupplier isWritable) {
         this.bytesMax = bytesMax;
         this.isWritable = isWritable;
     }
 
-    /** Takes credit only if it is there at once. */
+    /** Acquires credit only if it is available immediately. */
     boolean tryTake(long bytes) {
         if (!waiting.isEmpty() || !fits(bytes)) {
             return false;
@@ -32,7 +33,7 @@ final class Credit {
         return true;
     }
 
-    /** Takes credit, now or when it is there, and runs {@code next} then. */
+    /** Acquires credit, waiting if necessary, and then runs {@code next}. */
     void take(Task task, long bytes, Runnable next) {
         if (tryTake(bytes)) {
             task.credited(bytes);
@@ -47,17 +48,16 @@ final class Credit {
         admit();
     }
 
-    /** How many wait. */
     int waitingCount() {
         return waiting.size();
     }
 
-    /** A task that is over waits for nothing more. */
+    /** Removes a completed task from the queue. */
     void forget(Task task) {
         waiting.removeIf(each -> each.task() == task);
     }
 
-    /** Lets in whom there is credit for. */
+    /** Admits waiting tasks while credit is available. */
     void admit() {
         Waiting first = waiting.peek();
         while (first != null && (first.task().isOver() || fits(first.bytes()))) {

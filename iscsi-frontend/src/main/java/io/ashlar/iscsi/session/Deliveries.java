@@ -11,12 +11,12 @@ import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 
 /**
- * Knows which statuses the initiator has: those whose StatSN is below an ExpStatSN that it sent
- * (RFC 7143 section 4.2.2.3). Tells the volume of its answers to COMPARE AND WRITE. Owned by the
- * session's shard.
+ * Tracks which statuses the initiator has received: those whose StatSN is below an ExpStatSN that
+ * it sent (RFC 7143 section 4.2.2.3). Reports delivered COMPARE AND WRITE statuses to the volume.
+ * Owned by the session's shard.
  */
 final class Deliveries {
-    /** Most statuses that are waited for; of the oldest, it then stays unknown. */
+    /** Maximum number of tracked statuses; beyond it, the oldest is never reported as delivered. */
     private static final int WAITING_MAX = 256;
 
     private record Status(int statSn, long command) {}
@@ -26,13 +26,13 @@ final class Deliveries {
     private int expStatSn;
 
     /**
-     * @param delivered gets the number that the volume gave to the command
+     * @param delivered receives the volume's number for the command
      */
     Deliveries(LongConsumer delivered) {
         this.delivered = delivered;
     }
 
-    /** A status goes out. */
+    /** Records a status that is being sent. */
     void onStatus(int statSn, long command) {
         waiting.addLast(new Status(statSn, command));
         if (waiting.size() > WAITING_MAX) {
@@ -41,7 +41,7 @@ final class Deliveries {
     }
 
     /**
-     * Whether the initiator has shown that it has all statuses that were sent.
+     * Whether the initiator has acknowledged all statuses that were sent.
      *
      * @param nextStatSn the StatSN of the next one
      */
@@ -49,7 +49,7 @@ final class Deliveries {
         return nextStatSn - expStatSn <= 0;
     }
 
-    /** A PDU came; what it confirms is told before it is acted on. */
+    /** Processes a PDU's ExpStatSN; called before the PDU is acted on. */
     void onPdu(InitiatorPdu pdu) {
         switch (pdu) {
             case ScsiCommandPdu command -> confirm(command.expStatSn());

@@ -3,17 +3,20 @@ package io.ashlar.iscsi.session;
 import io.ashlar.common.Payload;
 import io.ashlar.iscsi.pdu.TargetPdu;
 
-/** What a connection's machine wants done; the transport does it, in order. */
+/** Output of a connection's state machine; the transport executes the calls in order. */
 public interface Effects {
     /** Sends a PDU. */
     void send(TargetPdu pdu, Payload data);
 
-    /** Digests from the next PDU on, both ways, and the longest data segment to accept, bytes. */
+    /**
+     * Sets the digests for both directions from the next PDU on, and the longest data segment to
+     * accept, in bytes.
+     */
     void configure(boolean headerDigest, boolean dataDigest, int receiveBytesMax);
 
-    /** Closes the transport once all that was sent is out; nothing is read any more. */
+    /** Stops reading, and closes the socket after all pending output is written. */
     void close();
 
-    /** Whether what was sent leaves at the pace at which it comes. */
+    /** Whether the socket's unsent output is below its high-water mark. */
     boolean isWritable();
 }

@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * NOP-Ins of the target, RFC 7143 section 11.19. At most one is under way; whoever asks meanwhile
- * shares the next one, since an answer proves nothing of the time before its question.
+ * NOP-Ins of the target, RFC 7143 section 11.19. At most one is in flight. Requests made in the
+ * meantime share the next one, because a reply to an earlier ping proves nothing about the time of
+ * the request.
  */
 final class Pings {
     private final Connection connection;
@@ -24,9 +25,7 @@ final class Pings {
         return underWay;
     }
 
-    /**
-     * Asks for a sign of life; {@code answered} runs when it has come, or the connection has ended.
-     */
+    /** Sends a ping; {@code answered} runs on the reply, or when the connection closes. */
     void request(Runnable answered) {
         if (underWay) {
             waiting.add(answered);
@@ -50,7 +49,7 @@ final class Pings {
         answered.forEach(Runnable::run);
     }
 
-    /** The connection has ended: nothing more will come by it, and nobody waits for that. */
+    /** The connection has closed: completes all waiting requests. */
     void end() {
         List<Runnable> all = new ArrayList<>(asked);
         all.addAll(waiting);

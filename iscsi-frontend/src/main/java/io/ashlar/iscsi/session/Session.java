@@ -24,10 +24,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the connections of a session share (RFC 7143 section 4.2.1): the command window, the tasks
- * and their order, and the I_T nexus. It ends with its last connection, since DefaultTime2Retain is
- * 0. A discovery session has neither association nor logical units and serves text and logout only.
- * Owned by one shard, which is that of all its connections (ADR 13).
+ * State shared by the connections of a session (RFC 7143 section 4.2.1): the command window, the
+ * tasks and their order, and the I_T nexus. It ends with its last connection, since
+ * DefaultTime2Retain is 0. A discovery session has neither association nor logical units and serves
+ * text and logout only. Owned by one shard, which serves all its connections (ADR 13).
  */
 final class Session {
     private static final int DISCOVERY_TSIH = 1;
@@ -41,7 +41,7 @@ final class Session {
     private final TaskOrder order = new TaskOrder(this::start);
     private final IntObjectHashMap<Task> tasks = new IntObjectHashMap<>();
 
-    /** What goes on after its status; no task any more. */
+    /** Operations that continue after their status was sent; they are no longer tasks. */
     private final Set<Task> background = new HashSet<>(0);
 
     private final List<Connection> connections = new ArrayList<>(1);
@@ -51,7 +51,7 @@ final class Session {
     private int immediateCount;
     private int transferTag;
 
-    /** Connections that have ended, while something of them may still take effect. */
+    /** Closed connections whose commands may still take effect. */
     private int fencing;
 
     private final List<Runnable> awaitingFences = new ArrayList<>(0);
@@ -59,7 +59,7 @@ final class Session {
     private boolean ended;
 
     /**
-     * @param parameters what its leading connection has agreed on
+     * @param parameters as negotiated by the leading connection
      */
     Session(
             TargetContext target,
@@ -79,10 +79,11 @@ final class Session {
     // ---- connections
 
     /**
-     * Begins with its leading connection, and takes the place of the session that the initiator
-     * port had before.
+     * Starts the session with its leading connection, replacing any earlier session of the
+     * initiator port.
      *
-     * @param answer told once: success, when commands may come, or why not
+     * @param answer called once: with success when commands are accepted, or with the reason for
+     *     the failure
      */
     void begin(Connection leading, Consumer<LoginStatus> answer) {
         connections.add(leading);
@@ -124,10 +125,12 @@ final class Session {
     }
 
     /**
-     * Takes in a further connection. One that has the CID of another takes its place (connection
-     * reinstatement, section 6.3.4), and is answered when nothing of that can take effect any more.
+     * Adds a connection. One with the CID of an existing connection replaces it (connection
+     * reinstatement, section 6.3.4), and its login completes when the old connection's commands can
+     * no longer take effect.
      *
-     * @param answer told once: success, when commands may come, or why not
+     * @param answer called once: with success when commands are accepted, or with the reason for
+     *     the failure
      */
     void add(Connection further, Consumer<LoginStatus> answer) {
         Association open = association;
@@ -168,11 +171,11 @@ final class Session {
     }
 
     /**
-     * A connection has ended, and with it its tasks, and the session if there is no other. Until
-     * nothing of it can take effect no command of the others begins: it may be the repetition of
-     * one that went by this connection.
+     * Removes a closed connection and aborts its tasks; ends the session if it was the last one.
+     * The other connections start no command until the aborted ones are fenced, because a new
+     * command may be a retry of one of them.
      *
-     * @param done runs when nothing of it can take effect any more
+     * @param done runs when none of its commands can take effect any more
      */
     void leave(Connection connection, Runnable done) {
         if (!connections.remove(connection)) {
@@ -196,7 +199,7 @@ final class Session {
         }
     }
 
-    /** Of tasks, and of what goes on behind them. */
+    /** Abandons the matching tasks and background operations. */
     private void abandonAll(Predicate<Task> isMeant) {
         allWork().stream().filter(isMeant).forEach(Task::abandon);
     }
@@ -211,7 +214,7 @@ final class Session {
         }
     }
 
-    /** Runs it when nothing of connections that have ended can take effect any more. */
+    /** Runs the action when no command of a closed connection can take effect any more. */
     private void whenFenced(Runnable then) {
         if (fencing == 0) {
             then.run();
@@ -221,9 +224,9 @@ final class Session {
     }
 
     /**
-     * Runs it when it may be told by one connection that tasks have ended: nothing of connections
-     * that are gone can take effect, and the initiator has confirmed all statuses that others have
-     * sent (response fence, section 4.2.2.4). At once where there is one connection.
+     * Runs the action when the end of tasks may be reported on this connection: closed connections
+     * are fenced, and the initiator has acknowledged all statuses sent on the others (response
+     * fence, section 4.2.2.4). Runs immediately if there is one connection.
      */
     void whenTold(Connection by, Runnable then) {
         if (!target.rules().has(Rule.RESPONSE_FENCE)) {
@@ -240,8 +243,8 @@ final class Session {
     }
 
     /**
-     * Runs it when all commands before a CmdSN are here, by whichever connection (section 4.2.3.3).
-     * What one connection has not brought before is not under way on it.
+     * Runs the action when all commands below a CmdSN have arrived, on any connection (section
+     * 4.2.3.3). With one connection, TCP ordering already guarantees that.
      */
     void whenReceived(int cmdSn, Runnable then) {
         if (connections.size() > 1 && target.rules().has(Rule.ALL_RECEIVED)) {
@@ -266,7 +269,7 @@ final class Session {
         return identity;
     }
 
-    /** What its leading connection has agreed on; that of each is {@link Connection#parameters}. */
+    /** As negotiated by the leading connection; see also {@link Connection#parameters}. */
     SessionParameters agreed() {
         return parameters;
     }
@@ -319,7 +322,7 @@ final class Session {
         }
     }
 
-    /** Ends all sessions of this one's host with this node. */
+    /** Ends all sessions between this session's host and this node. */
     void endAllOfHost() {
         target.sessions().onColdReset(identity.initiatorName());
     }
@@ -330,7 +333,7 @@ final class Session {
         return tasks.size();
     }
 
-    /** Commands that wait for memory or for their turn. */
+    /** Commands that wait for memory or for task ordering. */
     int waitingCount() {
         int waiting = order.waitingCount();
         for (Connection connection : connections) {
@@ -348,7 +351,7 @@ final class Session {
         return new ArrayList<>(tasks.values());
     }
 
-    /** The same, and what goes on behind its status. */
+    /** All tasks and background operations. */
     List<Task> allWork() {
         List<Task> all = allTasks();
         all.addAll(background);
@@ -366,7 +369,10 @@ final class Session {
         return found;
     }
 
-    /** Whether a command is to be taken: its tag is free, and it has a place. */
+    /**
+     * Whether a command is accepted: its tag is unused and it fits the window or the immediate
+     * limit.
+     */
     boolean accepts(ScsiCommandPdu command) {
         if (tasks.containsKey(command.initiatorTaskTag())) {
             return false;
@@ -376,7 +382,7 @@ final class Session {
                 : window.accepts(command.cmdSn());
     }
 
-    /** Takes a command that is complete: it begins when its turn has come. */
+    /** Accepts a fully received command; it starts in CmdSN and task attribute order. */
     void begin(Task task) {
         ScsiCommandPdu command = task.command();
         tasks.put(command.initiatorTaskTag(), task);
@@ -397,13 +403,16 @@ final class Session {
         }
     }
 
-    /** A task has its status, and goes on: as one that is over, but for its I/O and memory. */
+    /**
+     * Turns a task whose status was sent into a background operation, which keeps only its I/O and
+     * memory.
+     */
     void toBackground(Task task) {
         forget(task);
         background.add(task);
     }
 
-    /** Takes a task off the books; its CmdSN is free for another. */
+    /** Removes a task and frees its slot in the command window. */
     void forget(Task task) {
         if (background.remove(task)) {
             task.connection().credit().forget(task);
@@ -411,7 +420,7 @@ final class Session {
         }
         int tag = task.command().initiatorTaskTag();
         if (tasks.get(tag) == task) {
-            // not so if only half of it has come
+            // a partly received command is not registered yet
             tasks.remove(tag);
             if (task.command().immediate()) {
                 immediateCount--;
@@ -420,7 +429,7 @@ final class Session {
         if (task.isDelivered()) {
             window.finished();
         }
-        // else its CmdSN is free once its turn has come
+        // otherwise its slot is freed on delivery
         task.connection().credit().forget(task);
         order.ended(task);
         if (!awaitingQuiet.isEmpty()) {
@@ -429,8 +438,8 @@ final class Session {
     }
 
     /**
-     * Runs it when no command is being carried out below; what waits for data of the initiator's
-     * does not count.
+     * Runs the action when no command has I/O in flight; commands that wait for data from the
+     * initiator do not count.
      */
     void whenQuiet(Runnable then) {
         awaitingQuiet.add(then);
@@ -448,13 +457,13 @@ final class Session {
         all.forEach(Runnable::run);
     }
 
-    /** Whether a command begins as soon as it is complete, so that it may hold memory. */
+    /** Whether a command would start as soon as it is received, and so may hold memory. */
     boolean beginsAtOnce(ScsiCommandPdu command) {
         return (command.immediate() || command.cmdSn() == window.expCmdSn())
                 && order.isOpen(command.attribute());
     }
 
-    // ---- the end
+    // ---- termination
 
     /** Ends all tasks and the association; {@code done} runs when nothing can take effect. */
     private void end(Runnable done) {
@@ -479,14 +488,17 @@ final class Session {
         all.forEach(each -> each.lifecycle().drop(reason));
     }
 
-    /** The initiator has logged out by one of its connections; that one answers when it is done. */
+    /**
+     * Handles a session logout received on one connection, which sends the response in {@code
+     * done}.
+     */
     void logout(Connection by, Runnable done) {
         connections.remove(by);
         end(done);
         dropAll("session is logged out by another connection");
     }
 
-    /** Ends the session against the initiator's will, which is told by all connections. */
+    /** Ends the session from the target's side, notifying the initiator on all connections. */
     void terminate(String reason) {
         if (!ended) {
             connections.forEach(
@@ -496,7 +508,7 @@ final class Session {
         }
     }
 
-    /** A newer session of the same initiator port is there; any thread. */
+    /** A newer session of the same initiator port has replaced this one; any thread. */
     void onReplaced() {
         shard.execute(() -> {
             if (!ended) {
@@ -511,7 +523,7 @@ final class Session {
         shard.execute(() -> terminate("TARGET COLD RESET by the host"));
     }
 
-    // ---- what happens to the association
+    // ---- association events
 
     private void onEvent(AssociationEvent event) {
         switch (event) {

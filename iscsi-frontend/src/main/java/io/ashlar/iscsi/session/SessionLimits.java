@@ -7,8 +7,8 @@ package io.ashlar.iscsi.session;
  * @param immediateCommandsMax immediate commands in progress, beyond the window
  * @param inFlightBytesMax data of commands in progress of one connection; further ones wait
  * @param loginSeconds how long a login may take
- * @param idleSeconds after so long without a byte the initiator is asked for a sign of life
- * @param answerSeconds how long it has for that
+ * @param idleSeconds idle time after which the initiator is pinged
+ * @param answerSeconds timeout of that ping
  */
 public record SessionLimits(
         int commandWindow,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionRegistry {
     private static final int TSIH_MAX = 0xFFFF;
 
-    /** Discovery sessions at once: anybody may begin one, and none has much to ask. */
+    /** Limit on concurrent discovery sessions, which need no authentication and are short. */
     static final int DISCOVERIES_MAX = 128;
 
     private final Map<String, Session> byPort = new HashMap<>();
@@ -24,9 +24,9 @@ public final class SessionRegistry {
     private int discoveries;
 
     /**
-     * Enters a session; the one in its place is told.
+     * Registers a session and terminates the one that it replaces.
      *
-     * @return its TSIH, or 0 if there are no more
+     * @return its TSIH, or 0 if none is free
      */
     int enter(Session session) {
         Session former;
@@ -54,7 +54,7 @@ public final class SessionRegistry {
         return session != null && byPort.get(identity.initiatorPort()) == session ? session : null;
     }
 
-    /** Where the connections of a session are served; null if there is none of that TSIH. */
+    /** The shard that serves a session's connections; null for an unknown TSIH. */
     public synchronized @Nullable Shard shard(int tsih) {
         Session session = byTsih.get(tsih);
         return session == null ? null : session.shard();
@@ -72,7 +72,7 @@ public final class SessionRegistry {
         sessions.forEach(Session::onColdReset);
     }
 
-    /** Takes a session out, unless another has its place already. */
+    /** Unregisters a session, unless another has already replaced it. */
     synchronized void leave(Session session) {
         if (byPort.remove(session.identity().initiatorPort(), session)) {
             byTsih.values().remove(session);
@@ -80,9 +80,9 @@ public final class SessionRegistry {
     }
 
     /**
-     * Makes room for a discovery session.
+     * Reserves a slot for a discovery session.
      *
-     * @return whether there is any; then {@link #leaveDiscovery} must follow
+     * @return whether one was free; if so, {@link #leaveDiscovery} must follow
      */
     synchronized boolean enterDiscovery() {
         if (discoveries == DISCOVERIES_MAX) {
@@ -96,12 +96,12 @@ public final class SessionRegistry {
         discoveries--;
     }
 
-    /** Who has the normal sessions, in no order. */
+    /** The initiators of the normal sessions, in no order. */
     public synchronized List<LoginIdentity> identities() {
         return byPort.values().stream().map(Session::identity).toList();
     }
 
-    /** How many normal ones there are. */
+    /** The number of normal sessions. */
     public synchronized int size() {
         return byPort.size();
     }

@@ -11,14 +11,14 @@ import io.ashlar.volume.VolumeService;
 import java.util.Optional;
 
 /**
- * What all connections of a target share. Immutable, but for the registry and the budget, which are
- * safe for use by any thread.
+ * State shared by all connections of a target. Immutable, except for the registry and the budget,
+ * which are thread-safe.
  *
- * @param limits bounds of sessions
- * @param login bounds and offers of negotiations
- * @param nonces where challenges of logins come from
- * @param clock what hosts are told of the time
- * @param rules {@link SessionRules#ALL} in every product
+ * @param limits session limits
+ * @param login limits and offers for negotiation
+ * @param nonces source of login challenges
+ * @param clock the time reported to hosts
+ * @param rules {@link SessionRules#ALL} in production
  */
 public record TargetContext(
         String targetName,

@@ -26,9 +26,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One SCSI command on its way: gets its data from the initiator (immediate, unsolicited, by R2T;
- * RFC 7143 section 4.2.5), runs its I/O, and ends with data and status. Data comes in order, as
- * DataPDUInOrder and DataSequenceInOrder are always Yes. Owned by the session's shard.
+ * One SCSI command in progress: receives its data from the initiator (immediate, unsolicited, by
+ * R2T; RFC 7143 section 4.2.5), runs its I/O, and ends with data and status. Data comes in order,
+ * as DataPDUInOrder and DataSequenceInOrder are always Yes. Owned by the session's shard.
  *
  * <pre>
  *   arrived ─► (unsolicited data) ─► (R2T, data)* ─► (I/O)* ─► over
@@ -39,7 +39,7 @@ final class Task implements ScsiTask {
     private static final long NOT_SUBMITTED = -1;
     private static final byte[] NONE = new byte[0];
 
-    /** An R2T that is not answered in full. */
+    /** An R2T whose data has not fully arrived. */
     private record Transfer(int tag, int end) {}
 
     private final Session session;
@@ -48,66 +48,66 @@ final class Task implements ScsiTask {
     private final long stamp;
     private final long cameNanos;
 
-    /** Bytes that the initiator has for us, or wants of us. */
+    /** Expected Data Transfer Length, in either direction. */
     private final long expected;
 
     /** Data from the initiator, from offset 0. */
     private byte[] buffer = NONE;
 
-    /** Of {@link #buffer}, if data comes with digests. */
+    /** Checksums of {@link #buffer}, if data digests are enabled. */
     private @Nullable ArrivalSums sums;
 
     private int arrived;
 
-    /** How much of the initiator's data the command wants; -1 until it says so. */
+    /** Bytes that the command needs from the initiator; -1 until known. */
     private int wanted = -1;
 
-    /** How much the command would move if the initiator had it. */
+    /** The transfer length in the CDB, which may exceed what the initiator offers. */
     private int transferBytes;
 
     private @Nullable Runnable afterData;
 
-    /** Whether unsolicited data is still to come, and how much may. */
+    /** Whether unsolicited data is still expected, and its limit. */
     private boolean unsolicited;
 
     private final int unsolicitedMax;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>(1);
     private boolean begun;
 
-    /** Up to where data was asked for by R2T. */
+    /** End of the range requested by R2Ts. */
     private int requested;
 
     private int dataSn;
     private int r2tSn;
 
-    /** What went wrong with the data; told when all that is under way has come. */
+    /** An error in the data; reported after all outstanding data has arrived. */
     private @Nullable Sense dataError;
 
-    /** The end, held back until unsolicited data has come. */
+    /** The completion, deferred until the unsolicited data has arrived. */
     private @Nullable Runnable ending;
 
-    /** Memory that was taken for it, of the connection's and of the node's. */
+    /** Memory charged to both the connection's and the node's budget. */
     private long credit;
 
     /**
-     * Memory for data that comes unasked, of the node's only: it cannot be made to wait, and the
-     * command window bounds it.
+     * Memory for unsolicited data, charged to the node's budget only: such data cannot wait, and
+     * the command window bounds it.
      */
     private long unasked;
 
-    /** There is no place for the initiator's data, or no more use for it. */
+    /** The initiator's data is discarded, because there is no buffer or it is no longer needed. */
     private boolean isDiscarding;
 
     private long submitted = NOT_SUBMITTED;
 
-    /** Its COMPARE AND WRITE below, if it is one. */
+    /** The volume's number for its COMPARE AND WRITE, if it is one. */
     private long comparison = NOT_SUBMITTED;
 
     private boolean delivered;
     private boolean inOrder;
     private boolean over;
 
-    /** Its status was told, and what it began goes on. */
+    /** The status was sent, and the operation continues in the background. */
     private boolean isBehind;
 
     Task(Connection connection, ScsiCommandPdu command, long stamp) {
@@ -129,7 +129,7 @@ final class Task implements ScsiTask {
         return command;
     }
 
-    /** The one that it came by, and by which all of it goes. */
+    /** The connection on which it arrived, which also carries its data and status. */
     Connection connection() {
         return connection;
     }
@@ -139,7 +139,7 @@ final class Task implements ScsiTask {
         return over;
     }
 
-    /** Its turn in the order of CmdSN has come. */
+    /** Marks it as delivered in CmdSN order. */
     void delivered() {
         delivered = true;
     }
@@ -148,7 +148,7 @@ final class Task implements ScsiTask {
         return delivered;
     }
 
-    /** Its turn in the order of task attributes has come: it has begun. */
+    /** Marks it as started in task attribute order. */
     void inOrder() {
         inOrder = true;
     }
@@ -157,7 +157,7 @@ final class Task implements ScsiTask {
         return inOrder;
     }
 
-    /** Whether an I/O of it is under way below. */
+    /** Whether it has I/O in flight at the volume. */
     boolean isSubmitted() {
         return submitted != NOT_SUBMITTED;
     }
@@ -168,7 +168,7 @@ final class Task implements ScsiTask {
 
     // ---- data from the initiator
 
-    /** The command's header is there; {@code area} is its immediate data. */
+    /** Handles the command's header; {@code area} is its immediate data. */
     void onHeader(DataArea area) {
         int immediate = area.length();
         boolean allowed = command.write() && connection.parameters().immediateData();
@@ -191,7 +191,10 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** For all of the data in one piece if there is memory for it, else for what comes unasked. */
+    /**
+     * Allocates one buffer for all the data if memory allows, otherwise for the unsolicited data
+     * only.
+     */
     private boolean makeRoom(int bytes) {
         int all = (int) Math.min(offeredBytes(), IoRequest.TRANSFER_BYTES_MAX);
         if (bytes < all && session.beginsAtOnce(command) && connection.credit().tryTake(all)) {
@@ -210,7 +213,7 @@ final class Task implements ScsiTask {
         return true;
     }
 
-    /** What has arrived is in there. */
+    /** The new buffer must already contain the data received so far. */
     private void useBuffer(byte[] next) {
         buffer = next;
         if (connection.parameters().dataDigest()) {
@@ -238,7 +241,7 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** Whether data at that place would be taken, whosever it is. */
+    /** Whether data at that offset would fit this task, regardless of its tag. */
     boolean isOpenFor(DataOutPdu pdu, int bytes) {
         return (unsolicited || !transfers.isEmpty())
                 && pdu.bufferOffset() == arrived
@@ -302,13 +305,13 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** There is memory for all of the data. */
+    /** Memory for all the data has been reserved. */
     private void begin() {
         begun = true;
         advance();
     }
 
-    /** Goes on as far as the data allows: asks for more, or runs what waits for it. */
+    /** Requests more data, or runs the continuation if all data has arrived. */
     private void advance() {
         if (over || unsolicited) {
             return;
@@ -335,7 +338,7 @@ final class Task implements ScsiTask {
 
     /** Sends as many R2Ts as may be open, section 4.2.5.2. */
     private void request() {
-        // not earlier: while data comes unasked, half of a PDU may be in the old buffer already
+        // not earlier: part of an unsolicited PDU may already be in the old buffer
         if (buffer.length < wanted) {
             byte[] whole = new byte[wanted];
             System.arraycopy(buffer, 0, whole, 0, arrived);
@@ -391,8 +394,8 @@ final class Task implements ScsiTask {
     }
 
     /**
-     * What was held for the initiator's data is given back first, as it is used up or was not asked
-     * for: commands that hold memory and wait for more would wait for each other.
+     * Releases the memory for the initiator's data first, since that data is consumed or unwanted:
+     * commands that hold memory while waiting for more could deadlock.
      */
     @Override
     public void reserve(int bytes, Runnable next) {
@@ -400,7 +403,7 @@ final class Task implements ScsiTask {
         take(bytes, next);
     }
 
-    /** What has come is given up, and what is still to come is not kept. */
+    /** Discards the data received so far and any that follows. */
     private void keepNoData() {
         if (buffer.length > 0) {
             isDiscarding = true;
@@ -420,7 +423,9 @@ final class Task implements ScsiTask {
         if (bytes > 0) {
             session.memory().giveBack(bytes);
         }
-        connection.credit().giveBack(bytes); // also of nothing: who waited behind it may go on
+        connection
+                .credit()
+                .giveBack(bytes); // even for 0 bytes: tasks queued behind this one may proceed
     }
 
     private void releaseUnasked() {
@@ -431,7 +436,7 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** Called by {@link Credit}: that much is this task's, until it is over. */
+    /** Called by {@link Credit}: the task holds these bytes until it completes. */
     void credited(long bytes) {
         credit += bytes;
     }
@@ -456,8 +461,8 @@ final class Task implements ScsiTask {
             submitNow(request, done);
             return;
         }
-        // What the host has been told must be known below, or a second command counts as the
-        // repetition of one that another connection answered (ADR 9).
+        // The volume must learn which statuses the host has received, or it would treat a second
+        // command as the retry of one that another connection completed (ADR 9).
         session.whenTold(
                 connection,
                 () -> {
@@ -624,7 +629,7 @@ final class Task implements ScsiTask {
             return;
         }
         if (unsolicited) {
-            // what comes unasked is taken before the status goes, or it would answer nothing
+            // receive all unsolicited data before sending the status
             afterData = null;
             ending = how;
             keepNoData();
@@ -636,7 +641,7 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** Stops it without a status; what is under way below is not waited for. */
+    /** Stops the task without a status, and without waiting for its I/O in flight. */
     void abandon() {
         if (!over) {
             over = true;

@@ -13,14 +13,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Task management, RFC 7143 section 11.5 and RFC 7144 section 4: answered when what was aborted can
- * no longer take effect by any path, not before. All units have one task set for all nexuses (TST
- * 000b), which no node holds alone: what concerns other nexuses goes by the volume's owner.
+ * Task management, RFC 7143 section 11.5 and RFC 7144 section 4. The response is sent only when the
+ * aborted commands can no longer take effect through any path. Each logical unit has one task set
+ * for all nexuses (TST 000b), which spans nodes, so functions that affect other nexuses go through
+ * the volume's owner.
  */
 final class TaskManagement {
-    /**
-     * Requests that are not answered yet; above it they are refused, as nothing else bounds them.
-     */
+    /** Limit on outstanding requests, which nothing else bounds; further ones are rejected. */
     static final int OPEN_MAX = 64;
 
     private final Connection connection;
@@ -123,7 +122,7 @@ final class TaskManagement {
         int refCmdSn = request.refCmdSn();
         if (session.window().accepts(refCmdSn)
                 && SerialNumber.isBefore(refCmdSn, request.cmdSn())) {
-            // it is on its way: taken as received, so that it is ignored when it comes (11.5.5)
+            // still in transit: treated as received, so that it is ignored on arrival (11.5.5)
             session.window().consider(refCmdSn);
             abortUnsubmitted(request.lun(), () -> complete(request));
         } else {
@@ -140,8 +139,8 @@ final class TaskManagement {
     }
 
     /**
-     * The tasks that were sent before the request: those that came before it by its own connection,
-     * and of the others' those with a lower CmdSN. What is later may be here already.
+     * Whether the task was sent before the request: it arrived earlier on the same connection, or
+     * has a lower CmdSN on another. Later tasks may already have arrived.
      */
     private boolean isMeant(TaskManagementRequestPdu request, Task task) {
         return task.connection() == connection
@@ -155,8 +154,8 @@ final class TaskManagement {
     }
 
     /**
-     * A reset ends copies in the background, too, which are in no task set any more (SPC-4 section
-     * 5.17.4.3). Nothing further of them begins while what is under way is waited for.
+     * A reset also aborts background copies, which are no longer in a task set (SPC-4 section
+     * 5.17.4.3). They start no further I/O while the reset waits for their I/O in flight.
      */
     private void abandonForReset(TaskManagementRequestPdu request, Predicate<Task> isCovered) {
         session.allWork().stream()
@@ -177,7 +176,7 @@ final class TaskManagement {
         }
     }
 
-    /** Nothing of it is below, but the host may have sent it by another path before. */
+    /** The command has no I/O here, but the host may have sent it on another path earlier. */
     private void abortUnsubmitted(long lun, Runnable done) {
         VolumeId volume = session.nexus().volumeAt(lun);
         if (volume != null && session.rules().has(Rule.UNSUBMITTED_ABORT_WAITS)) {
@@ -188,8 +187,8 @@ final class TaskManagement {
     }
 
     /**
-     * I_T NEXUS RESET: all commands of this nexus, its reservations of SPC-2, and a unit attention
-     * by every unit (SAM-5 section 6.3.4). The session goes on.
+     * I_T NEXUS RESET: aborts all commands of this nexus, releases its SPC-2 reservations, and
+     * raises a unit attention on every logical unit (SAM-5 section 6.3.4). The session stays open.
      */
     private void resetNexus(TaskManagementRequestPdu request) {
         Set<VolumeId> volumes = session.nexus().mapped();
@@ -231,7 +230,7 @@ final class TaskManagement {
         abandonForReset(request, task -> task.lun() == request.lun());
         Runnable done =
                 () -> {
-                    // this nexus too is told, SAM-5 section 6.3.3
+                    // this nexus gets the unit attention too, SAM-5 section 6.3.3
                     session.nexus().onVolumeReset(volume, Reset.LOGICAL_UNIT);
                     complete(request);
                 };
@@ -242,7 +241,7 @@ final class TaskManagement {
         }
     }
 
-    /** All units that this host sees; others see them reset as by LOGICAL UNIT RESET. */
+    /** Resets all logical units mapped to this host; other hosts see a LOGICAL UNIT RESET. */
     private void resetTarget(TaskManagementRequestPdu request, Reset reset) {
         Set<VolumeId> volumes = session.nexus().mapped();
         abandonForReset(request, _ -> true);
@@ -264,9 +263,9 @@ final class TaskManagement {
         }
     }
 
-    // ---- answers
+    // ---- responses
 
-    /** Does it to each, and runs {@code done} when all have said that they are done. */
+    /** Starts the action for each element, and runs {@code done} when all have completed. */
     static <T> void forAll(Collection<T> all, BiConsumer<T, Runnable> action, Runnable done) {
         int[] left = {all.size() + 1};
         Runnable one =
@@ -287,7 +286,7 @@ final class TaskManagement {
         answer(request, TaskManagementResponsePdu.FUNCTION_COMPLETE, 0, then);
     }
 
-    /** SAM-5 sections 7.9 to 7.11: FUNCTION SUCCEEDED if what is asked for is there. */
+    /** SAM-5 sections 7.9 to 7.11: FUNCTION SUCCEEDED if the queried task or event exists. */
     private void answerQuery(TaskManagementRequestPdu request, boolean isThere, int additional) {
         answer(
                 request,

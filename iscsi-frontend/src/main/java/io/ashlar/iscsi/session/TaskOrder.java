@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 /**
  * Task attributes, SAM-5 section 8.6: an ORDERED command begins when all before it have ended, and
  * none after it begins before it has; HEAD OF QUEUE begins at once. The order holds over all
- * logical units of the session, which is more than is asked for, and cheap, as ORDERED is rare.
+ * logical units of the session, which is stricter than required but cheap, as ORDERED is rare.
  * Owned by the session's shard.
  */
 final class TaskOrder {
@@ -32,7 +32,6 @@ final class TaskOrder {
                                 && (attribute != ORDERED || active == 0)));
     }
 
-    /** How many wait. */
     int waitingCount() {
         return waiting.size();
     }
@@ -48,7 +47,7 @@ final class TaskOrder {
     /** A command has ended, whether it had begun or not. */
     void ended(Task task) {
         if (!task.isInOrder()) {
-            // or those that are aborted would pile up behind one that waits
+            // otherwise aborted tasks would accumulate behind a waiting one
             waiting.remove(task);
         } else {
             active--;
@@ -59,7 +58,7 @@ final class TaskOrder {
         beginNext();
     }
 
-    /** Nothing begins until {@link #release}; what has begun goes on. */
+    /** Starts no task until {@link #release}; running tasks continue. */
     void hold() {
         held = true;
     }

@@ -16,9 +16,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Text requests in the full feature phase, RFC 7143 section 6.4: SendTargets (appendix C), and how
- * much the initiator takes at once. A long answer goes out in parts, each asked for by an empty
- * request.
+ * Text requests in the full feature phase, RFC 7143 section 6.4: SendTargets (appendix C), and
+ * MaxRecvDataSegmentLength. A long response is sent in parts, each triggered by an empty request.
  */
 final class TextExchange {
     private final Connection connection;
@@ -74,7 +73,7 @@ final class TextExchange {
         sendPart(request);
     }
 
-    /** Forgets the exchange: only a new one can follow. */
+    /** Discards the current exchange. */
     private void end() {
         text.reset();
         unsent = new byte[0];

@@ -2,14 +2,15 @@ package io.ashlar.iscsi.transport;
 
 import io.ashlar.iscsi.pdu.Bhs;
 import io.ashlar.iscsi.pdu.LoginRequestPdu;
+import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.volume.transport.EventLoopShard;
+import io.ashlar.volume.transport.FrontEndServer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection of which nothing is known yet. All connections of a session are served by one event
- * loop (ADR 13), and the header of the first login request tells for which session a connection is.
- * If another loop has that one, the socket moves there; then a {@link ConnectionHandler} takes over
- * for good.
+ * Handles a connection until its session is known. One event loop serves all connections of a
+ * session (ADR 13), and the header of the first login request identifies the session. If another
+ * loop serves that session, the socket moves there; then a {@link ConnectionHandler} replaces this
+ * handler.
  */
 final class Arrival extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Arrival.class);
@@ -66,32 +67,22 @@ final class Arrival extends ChannelInboundHandlerAdapter {
         Channel channel = context.channel();
         int tsih = LoginRequestPdu.tsihOf(held);
         if (tsih != 0
-                && target.sessions().shard(tsih) instanceof EventLoopShard(EventLoop home)
-                && home != channel.eventLoop()) {
+                && target.sessions().shard(tsih) instanceof EventLoopShard home
+                && home.loop() != channel.eventLoop()) {
             moving = true;
-            move(channel, home);
+            home.adopt(
+                    channel,
+                    () -> handOver(channel),
+                    () -> {
+                        channel.close();
+                        end();
+                    });
         } else {
             handOver(channel);
         }
     }
 
-    private void move(Channel channel, EventLoop home) {
-        channel.config().setAutoRead(false);
-        channel.deregister()
-                .addListener(_ ->
-                        home.register(channel)
-                                .addListener(registered -> {
-                                    if (registered.isSuccess() && channel.isOpen()) {
-                                        handOver(channel);
-                                        channel.config().setAutoRead(true);
-                                    } else {
-                                        channel.close();
-                                        end();
-                                    }
-                                }));
-    }
-
-    /** On the event loop on which the connection stays. */
+    /** Runs on the connection's final event loop. */
     private void handOver(Channel channel) {
         over = true;
         stopWaiting();
@@ -121,8 +112,7 @@ final class Arrival extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event == ConnectionHandler.SHUTDOWN
-                || event instanceof ConnectionHandler.LogoutWanted) {
+        if (event == FrontEndServer.SHUTDOWN || event instanceof Event.LogoutWanted) {
             context.close();
         }
     }

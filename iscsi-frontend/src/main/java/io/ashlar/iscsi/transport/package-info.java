@@ -1,4 +1,6 @@
-/** The only place that knows of sockets: Netty channels around the machines of {@code session}. */
+/**
+ * The only package that uses sockets: Netty handlers around the state machines of {@code session}.
+ */
 @NullMarked
 package io.ashlar.iscsi.transport;
 

@@ -4,18 +4,17 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.AuditEntry;
 
 /**
- * What somebody asked of the administration interface, in the words of the node that was asked.
+ * A request to the administration API, as described by the node that received it.
  *
- * @param key the caller's name for the request, which is done once however often it comes; empty if
- *     it has none
- * @param step how many commands were applied for it before this one
- * @param digest of the request, so that a key is not used for another one
- * @param node that was asked
- * @param millis since 1970, by that node's wall clock: for people, nothing is decided by it
- * @param address where it came from
- * @param user whom the caller named, which proves nothing; empty if nobody
+ * @param key the caller's idempotency key; empty if there is none
+ * @param step how many commands were already applied for this request
+ * @param digest of the request, which prevents reusing a key for another request
+ * @param node that received it
+ * @param millis since 1970, by that node's wall clock; for display only
+ * @param address its source
+ * @param user as claimed by the caller, not authenticated; may be empty
  * @param action method and path
- * @param detail the rest of it, without secrets
+ * @param detail query and body, without secrets
  * @param token the name of the API token that authenticated it; empty if none did
  */
 public record AdminRequest(

@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes that come by the administration interface: the change, its line in the audit log and the
- * mark of its key are one step, so that none is there without the others.
+ * Changes from the administration API. The change, its audit log entry and its idempotency key are
+ * recorded atomically.
  *
- * <p>{@code replica.Sessions} does the same for what one process sends twice. Here the repeat may
- * come by another node, whose command is another one.
+ * <p>{@code replica.Sessions} deduplicates one process's retries. Here a retry may arrive through
+ * another node, as a different command.
  */
 final class AdministrationRules {
     private AdministrationRules() {}
@@ -76,7 +76,7 @@ final class AdministrationRules {
         }
         DoneRequest known = known(state, request);
         if (known != null && known.status() != 0) {
-            return step.applied(state); // the first answer stands
+            return step.applied(state); // the first response is kept
         }
         Administration next = audited(state, request, step.index());
         if (!request.key().isEmpty()) {
@@ -95,7 +95,10 @@ final class AdministrationRules {
                 : state.administration().requests().get(request.key());
     }
 
-    /** Only the first command of a request has a line; what it did otherwise has one, too. */
+    /**
+     * Only a request's first command gets an audit entry; a request without commands gets one when
+     * it concludes.
+     */
     private static Administration audited(ControlState state, AdminRequest request, long index) {
         Administration present = state.administration();
         return request.step() == 0 ? present.with(request.entry(index)) : present;

@@ -39,9 +39,9 @@ import java.util.SortedSet;
 import java.util.UUID;
 
 /**
- * A change of the control state. Whatever is random or of the clock was decided by the proposer and
- * stands in the command. Each carries the condition under which it applies; when that does not
- * hold, it changes nothing and is rejected.
+ * A change of the control state. The proposer chooses all random values and timestamps and includes
+ * them in the command. Each command carries its precondition; if that does not hold, it is rejected
+ * and changes nothing.
  */
 public sealed interface Command {
     /**
@@ -71,14 +71,13 @@ public sealed interface Command {
     record InitializeCluster(UUID clusterId) implements Command {}
 
     /**
-     * A process announces itself. A node that registers with a new incarnation belongs to no
-     * configuration by that.
+     * Registers a process. A new incarnation is not a member of any configuration by registering.
      */
     record RegisterNode(NodeRecord node) implements Command {}
 
     /**
-     * The same by a process that has seen its node registered. Refused if the node has been removed
-     * since: its directories are of a member that is no more.
+     * Registers a process whose node has been registered before. Rejected if the node has been
+     * removed since, because its directories belong to a former member.
      */
     record ReturnNode(NodeRecord node) implements Command {}
 
@@ -114,21 +113,21 @@ public sealed interface Command {
     record FinalizeUpgrade(int format) implements Command {}
 
     /**
-     * Cordons or drains a node, or takes that back. A drain is a job, which begins with this unless
-     * one is open, and is cancelled by another state. The result's value is the job's id, or 0.
+     * Cordons or drains a node, or makes it active again. Draining starts a job unless one is open;
+     * any other state cancels that job. The result's value is the job's id, or 0.
      */
     record SetAdminState(NodeId node, NodeRecord.AdminState state, JobStamp stamp)
             implements Command {}
 
     /**
-     * Begins a job, if none like it is open; the result's value is its id. A drain changes the
-     * node's state with it.
+     * Starts a job unless an equivalent one is open; the result's value is its id. A drain also
+     * changes the node's state.
      */
     record StartJob(JobKind kind, JobStamp stamp) implements Command {}
 
     /** Pauses, resumes or cancels an open job. A cancelled drain makes its node active again. */
     record ChangeJob(long job, Wish wish, JobStamp stamp) implements Command {
-        /** What an operator wants of a job. */
+        /** The requested change. */
         public enum Wish {
             PAUSE,
             RESUME,
@@ -137,10 +136,10 @@ public sealed interface Command {
     }
 
     /**
-     * The control loop's word on a job that runs.
+     * The control loop's update of a running job.
      *
-     * @param expectedIndex {@link JobRecord#index} of the job that it judged by
-     * @param state RUNNING, or how it ended
+     * @param expectedIndex {@link JobRecord#index} of the job that the update is based on
+     * @param state RUNNING, or the final state
      */
     record AdvanceJob(
             long job,
@@ -153,33 +152,33 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * A primary has done its part of a job that goes group by group. Sent again it changes nothing.
-     * The last one of a {@link JobKind.Flatten} frees the volume of what it rested on.
+     * A primary has finished its part of a per-group job. Idempotent. The last one of a {@link
+     * JobKind.Flatten} removes the volume's dependency on its parent layers.
      */
     record FinishGroup(long job, PgId pg) implements Command {}
 
     /**
-     * Freezes what a volume shows, to be copied by the {@link JobKind.MovePool} of that number, if
-     * its access epoch is still this; the result's value is the layer. Its owner has drained what
-     * it admitted, and holds the rest.
+     * Freezes a volume's contents for the {@link JobKind.MovePool} with that id, if the access
+     * epoch matches; the result's value is the layer. The owner has drained admitted I/O and holds
+     * new I/O.
      *
      * @param key as in {@link TakeCopyPoint}
-     * @param isLast whether the owner goes on holding, so that the volume can be in the new pool as
-     *     soon as this layer is
+     * @param isLast whether the owner keeps holding, so that the volume can switch pools as soon as
+     *     this layer is copied
      */
     record FreezeForMove(long job, long expectedAccessEpoch, CopyPointKey key, boolean isLast)
             implements Command {}
 
     /**
-     * A placement group of the pool that a volume moves to has all that a layer shows. The last one
-     * moves the volume, if its owner still holds. Sent again it changes nothing.
+     * A placement group of the destination pool has copied a layer. The last one switches the
+     * volume's pool, if its owner is still holding. Idempotent.
      */
     record FinishLayer(long job, PgId pg, long layer) implements Command {}
 
     /** Changes the cluster's settings, if they are still as expected. */
     record ChangeSettings(ClusterSettings expected, ClusterSettings wanted) implements Command {}
 
-    /** Drains a node, and has another take its place. The result's value is the drain's job. */
+    /** Drains a node in favor of a named successor. The result's value is the drain's job id. */
     record ReplaceNode(NodeId node, NodeId heir, JobStamp stamp) implements Command {}
 
     /**
@@ -192,8 +191,8 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Forgets a node: nothing is on it or planned for it. A process that begins with empty
-     * directories makes it known again.
+     * Removes a node that holds nothing and is no group's target. It can register again with empty
+     * directories.
      */
     record RemoveNode(NodeId node) implements Command {}
 
@@ -210,62 +209,64 @@ public sealed interface Command {
             Compression compression,
             List<Placement> groups)
             implements Command {
-        /** One that compresses nothing. */
+        /** A pool without compression. */
         public CreatePool(String name, int replicas, int inSyncMin, List<Placement> groups) {
             this(name, replicas, inSyncMin, Compression.NONE, groups);
         }
     }
 
-    /** Has blocks of a pool compressed, or not any more, that are written from now on. */
+    /** Sets the compression for blocks written to a pool from now on. */
     record CompressPool(int pool, Compression compression) implements Command {}
 
-    /** Removes a pool in which no volume lies, with its groups. */
+    /** Removes a pool without volumes, and its groups. */
     record DeletePool(int pool) implements Command {}
 
     /**
      * Changes a group's configuration to {@code epoch + 1}.
      *
      * @param expectedEpoch the present epoch
-     * @param proposer the process that asks; it must be its node's registered incarnation
+     * @param proposer the proposing process; it must be its node's registered incarnation
      */
     record ReconfigureGroup(PgId pg, long expectedEpoch, ProcessId proposer, Change change)
             implements Command {
-        /** What is to change. */
         public sealed interface Change {
-            /** The primary takes silent members out. */
+            /** The primary removes unresponsive members. */
             record Remove(SortedSet<NodeId> nodes) implements Change {}
 
             /**
-             * The primary takes a learner in that is level and on stable storage.
+             * The primary adds a learner that has caught up durably.
              *
-             * @param targetsIndex of the targets under which it began to learn; they must still
-             *     stand
+             * @param targetsIndex of the targets under which the catch-up began; they must be
+             *     unchanged
              */
             record Add(Member member, long targetsIndex) implements Change {}
 
-            /** The primary gives its lead to another member; the members stay. */
+            /** The primary hands its role to another member; the membership is unchanged. */
             record HandOver(NodeId to) implements Change {}
 
-            /** A backup whose grace has run out takes the lead; the former primary is out. */
+            /**
+             * A backup whose grace period has expired takes over, and removes the former primary.
+             */
             record Petition() implements Change {}
 
             /**
              * A returning process of a node that was a member when the whole configuration went
-             * down takes the lead, with its device unchanged. Members are then all nodes of the
+             * down becomes primary, with its device unchanged. Members are then all nodes of the
              * last configuration that have come back with another incarnation and the same device,
              * as registered when the command is applied.
              */
             record Lead() implements Change {}
 
             /**
-             * The same by one that may have lost what was acknowledged last ({@link CachedWrites}),
-             * because the others that may have it have stayed away for too long. It is alone.
+             * Like {@link Lead}, by a node that may have lost the last acknowledged writes ({@link
+             * CachedWrites}), because the nodes that may have them have been away too long. It
+             * becomes the only member.
              */
             record LeadAlone() implements Change {}
         }
     }
 
-    /** The planner's wish for a group's replicas and lead. Does not change the epoch. */
+    /** Sets a group's target replicas and preferred primary. Does not change the epoch. */
     record RetargetGroup(PgId pg, Placement expected, Placement wanted) implements Command {}
 
     /**
@@ -319,8 +320,8 @@ public sealed interface Command {
     }
 
     /**
-     * From now on a volume acknowledges only what is on stable storage. What it has acknowledged is
-     * there already: its owner at the expected access epoch has seen to that, and holds.
+     * Switches a volume to sync durability. Its owner at the expected access epoch has already
+     * flushed all acknowledged writes, and is holding new ones.
      */
     record HardenVolume(VolumeId volume, long expectedAccessEpoch) implements Command {}
 
@@ -332,27 +333,26 @@ public sealed interface Command {
     record ResealVolumeKey(VolumeId volume, Sealed expected, Sealed key) implements Command {}
 
     /**
-     * Deletes a volume and its mappings, if the access epoch is still this. It must have no
-     * snapshots, and no other volume may rest on it.
+     * Deletes a volume and its mappings, if the access epoch matches. It must have no snapshots,
+     * and no other volume may depend on it.
      */
     record DeleteVolume(VolumeId volume, long expectedAccessEpoch) implements Command {}
 
     /**
-     * Makes a volume larger. What was read and written before is as it was; what is new reads as
-     * zeros.
+     * Makes a volume larger. Existing data is unchanged; the new range reads as zeros.
      *
      * @param expectedBytes the present size
      */
     record GrowVolume(VolumeId volume, long expectedBytes, long bytes) implements Command {}
 
     /**
-     * Makes a volume smaller, if its access epoch is still this. What lay beyond its new end is not
-     * seen any more, also when the volume grows again; its snapshots stay as they are. Its owner
-     * has drained what it admitted, and holds the rest.
+     * Shrinks a volume, if the access epoch matches. Data beyond the new end stays hidden even if
+     * the volume grows again; snapshots are unchanged. The owner has drained admitted I/O and holds
+     * new I/O.
      *
-     * @param expectedBytes the present size
-     * @param keep name of a snapshot of what it shows until now; empty for none
-     * @param millis since 1970, by the proposer's wall clock: for people
+     * @param expectedBytes the current size
+     * @param keep name of a snapshot to take first; empty for none
+     * @param millis since 1970, by the proposer's wall clock; for display
      */
     record ShrinkVolume(
             VolumeId volume,
@@ -364,17 +364,17 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Freezes the contents of volumes at one point in time (docs/protocol.md, "Barriers"): of all
-     * of them, or of none. Their owners have drained what they admitted, and hold the rest.
+     * Freezes the contents of volumes at one point in time (docs/protocol.md, "Barriers"):
+     * atomically for all of them. Their owners have drained admitted I/O and hold new I/O.
      *
      * @param name of each volume's snapshot
-     * @param millis since 1970, by the proposer's wall clock: for people
+     * @param millis since 1970, by the proposer's wall clock; for display
      */
     record TakeSnapshots(List<Part> volumes, String name, long millis) implements Command {
-        /** A volume, if its access epoch is still this. */
+        /** A volume and its expected access epoch. */
         public record Part(VolumeId volume, long expectedAccessEpoch) {}
 
-        /** One of each volume, if its access epoch is still as given. */
+        /** A command for these volumes and their expected access epochs. */
         public static TakeSnapshots at(
                 SortedMap<VolumeId, Long> accessEpochs, String name, long millis) {
             return new TakeSnapshots(
@@ -386,27 +386,22 @@ public sealed interface Command {
         }
     }
 
-    /**
-     * Renames a snapshot, protects it, or takes that back.
-     *
-     * @param name if absent it stays
-     * @param isProtected if absent it stays
-     */
+    /** Renames, protects or unprotects a snapshot; absent fields are unchanged. */
     record ChangeSnapshot(
             VolumeId volume, long layer, Optional<String> name, Optional<Boolean> isProtected)
             implements Command {
-        /** One that says both. */
+        /** Sets both fields. */
         public ChangeSnapshot(VolumeId volume, long layer, String name, boolean isProtected) {
             this(volume, layer, Optional.of(name), Optional.of(isProtected));
         }
     }
 
-    /** Deletes a snapshot that is not protected, and that no volume rests on. */
+    /** Deletes a snapshot that is not protected, and that no volume depends on. */
     record DeleteSnapshot(VolumeId volume, long layer) implements Command {}
 
     /**
-     * Freezes the contents of a volume for tokens (ADR 15), if its access epoch is still this; the
-     * result's value is the layer. Its owner has drained what it admitted, and holds the rest.
+     * Freezes the contents of a volume for tokens (ADR 15), if the access epoch matches; the
+     * result's value is the layer. The owner has drained admitted I/O and holds new I/O.
      *
      * @param key of {@link CopyPointRecord}
      */
@@ -414,35 +409,34 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * A copy point's time is up: it is over, or forgotten if it was over.
+     * Expires a copy point, or removes one that has already expired.
      *
-     * @param isOver whether it is over as yet
+     * @param isOver whether it has already expired
      */
     record EndCopyPoint(VolumeId volume, long layer, boolean isOver) implements Command {}
 
     /**
-     * Makes a volume show what a snapshot of it has, also beyond its present end: it grows if the
-     * snapshot is larger. What it showed before is kept by another snapshot. Its owner has drained
-     * what it admitted, and holds the rest.
+     * Rolls a volume back to one of its snapshots, growing it if the snapshot is larger. Another
+     * snapshot preserves the previous contents. The owner has drained admitted I/O and holds new
+     * I/O.
      *
-     * @param safetyName of that other one
+     * @param safetyName name of that other snapshot
      */
     record RollBack(
             VolumeId volume, long expectedAccessEpoch, long layer, String safetyName, long millis)
             implements Command {}
 
     /**
-     * Makes a volume read as zeros from end to end, by a new layer with nothing beneath it. Its
-     * snapshots stay as they are. Its owner has drained what it admitted, and holds the rest.
+     * Makes a whole volume read as zeros, by opening a layer with nothing beneath it. Snapshots are
+     * unchanged. The owner has drained admitted I/O and holds new I/O.
      *
-     * @param expectedLayer the present one, so that no copy of this does it again
+     * @param expectedLayer the current layer, so that a duplicate has no effect
      */
     record FormatVolume(VolumeId volume, long expectedAccessEpoch, long expectedLayer)
             implements Command {}
 
     /**
-     * Makes a volume that shows a snapshot's contents until it is written; the result's value is
-     * its id.
+     * Creates a copy-on-write clone of a snapshot; the result's value is its id.
      *
      * @param lun LUN under which every host sees it, or -1
      */
@@ -461,38 +455,37 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Shows a volume to every host; the result's value is the LUN.
+     * Maps a volume to every host; the result's value is the LUN.
      *
      * @param lun -1 for the lowest that is free at all of them
      */
     record MapToEveryHost(VolumeId volume, int lun) implements Command {}
 
-    /** Shows a volume to mapped hosts only, of which there are none yet. */
+    /** Removes a volume's mapping to every host. */
     record UnmapFromEveryHost(VolumeId volume) implements Command {}
 
     /**
-     * Puts a volume into the trash, if the access epoch is still this: no host sees it any more,
-     * its data stays, for as long as the settings say now.
+     * Moves a volume to the trash, if the access epoch matches: it is unmapped, and its data is
+     * kept for the currently configured time.
      *
-     * @param millis since 1970, by the proposer's wall clock: for people
+     * @param millis since 1970, by the proposer's wall clock; for display
      */
     record TrashVolume(VolumeId volume, long expectedAccessEpoch, long millis) implements Command {}
 
     /**
-     * Takes a volume out of the trash, under this name. Who saw it sees it again, if its LUN is
-     * free there.
+     * Restores a volume from the trash under this name, with each former mapping whose LUN is free.
      */
     record RestoreVolume(VolumeId volume, String name) implements Command {}
 
     /**
      * Deletes a volume that is in the trash.
      *
-     * @param expectedMillis since when it has been there, so that none goes that was restored
+     * @param expectedMillis when it was trashed, so that a volume restored in between is not purged
      */
     record PurgeVolume(VolumeId volume, long expectedMillis) implements Command {}
 
     /**
-     * Time has passed for volumes in the trash. Those that are not as expected stay as they are.
+     * Reduces the remaining time of volumes in the trash. Volumes that do not match are skipped.
      */
     record AgeTrash(List<Part> volumes) implements Command {
         /** Most volumes of one command. */
@@ -502,30 +495,31 @@ public sealed interface Command {
          * A volume.
          *
          * @param expectedMillis as in {@link PurgeVolume}
-         * @param expectedLeftMillis what was left of its time
-         * @param leftMillis what is left of it now; less
+         * @param expectedLeftMillis its previous remaining time
+         * @param leftMillis its new remaining time, which is less
          */
         public record Part(
                 VolumeId volume, long expectedMillis, long expectedLeftMillis, long leftMillis) {}
     }
 
     /**
-     * From here on only the import of a stream reads and writes a volume, if its access epoch is
-     * still this.
+     * Gives an import exclusive access to a volume, if the access epoch matches.
      *
-     * @param stream drawn when the stream was made
-     * @param base the newest layer of the snapshot that the stream goes on from; 0 if the volume
-     *     was made for it, and is to go if it is given up
+     * @param stream the stream's random id
+     * @param base the newest layer of the stream's base snapshot; 0 if the volume was created for
+     *     the import, and is deleted if that is cancelled
      */
     record BeginImport(VolumeId volume, long expectedAccessEpoch, UUID stream, long base)
             implements Command {}
 
-    /** How far an import is, as in {@link ImportRecord}; an older word changes nothing. */
+    /**
+     * Records an import's progress, as in {@link ImportRecord}; an outdated update has no effect.
+     */
     record NoteImport(VolumeId volume, UUID stream, boolean isChecked, long position)
             implements Command {}
 
     /**
-     * All of the stream has come: the volume is everybody's again, and shows it.
+     * Completes an import: hosts can use the volume again, with the imported contents.
      *
      * @param snapshot name of a snapshot to take of it; empty for none
      * @param origin id of these contents where they came from
@@ -540,14 +534,14 @@ public sealed interface Command {
             long millis)
             implements Command {}
 
-    /** Gives an import up: nothing of it is left. */
+    /** Cancels an import and discards its data. */
     record CancelImport(VolumeId volume, long expectedAccessEpoch, UUID stream)
             implements Command {}
 
-    /** Limits what hosts may ask of a volume; {@link QosLimits#NONE} takes its limits away. */
+    /** Sets a volume's QoS limits; {@link QosLimits#NONE} removes them. */
     record LimitVolume(VolumeId volume, QosLimits limits) implements Command {}
 
-    /** Limits what hosts may ask of all volumes of a pool together. */
+    /** Sets the combined QoS limits of all volumes of a pool. */
     record LimitPool(int pool, QosLimits limits) implements Command {}
 
     /** Makes a schedule of snapshots, or changes the one of that name. */
@@ -557,7 +551,7 @@ public sealed interface Command {
     record DeleteSchedule(String name) implements Command {}
 
     /**
-     * A schedule has dealt with a point in time.
+     * Records that a schedule has handled a scheduled time.
      *
      * @param doneMillis since 1970
      */
@@ -575,40 +569,34 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Changes a volume's reservations, as its owner at that access epoch sees fit. The result's
+     * Changes a volume's reservations, on behalf of its owner at that access epoch. The result's
      * value is the code of the {@link io.ashlar.common.reservation.ReservationVerdict}; a verdict
      * other than DONE has changed nothing.
      */
     record ChangeReservations(VolumeId volume, long expectedAccessEpoch, ReservationChange change)
             implements Command {}
 
-    /** Makes a host known. */
+    /** Creates a host. */
     record CreateHost(String host) implements Command {}
 
     /**
-     * Takes a known host's secrets away: its logins need none any more. Sessions that stand are
-     * left alone. Versions before cluster keys gave secrets by this, in clear.
+     * Removes a host's CHAP secrets. Established sessions are not affected. Versions before cluster
+     * keys also set unencrypted secrets with this command.
      */
     record SetChap(String host, Optional<ChapSecrets> chap) implements Command {}
 
-    /**
-     * Gives a known host the secrets that its logins need from now on. Sessions that stand are left
-     * alone.
-     */
+    /** Sets a host's CHAP secrets. Established sessions are not affected. */
     record SealChap(String host, SealedChap chap) implements Command {}
 
     /**
-     * The same secrets of a host, sealed with another key.
+     * Reseals a host's secrets with another key.
      *
-     * @param expected as they are sealed now; nothing if they are in clear
+     * @param expected the current sealed secrets; empty if they are unencrypted
      */
     record ResealChap(String host, Optional<SealedChap> expected, SealedChap chap)
             implements Command {}
 
-    /**
-     * Gives a known host a name by which it connects with NVMe, or takes it away. Connections by a
-     * name that is taken away are closed.
-     */
+    /** Adds or removes an NQN of a host. Connections that use a removed NQN are closed. */
     record SetNqn(String host, String nqn, boolean isIts) implements Command {}
 
     /**
@@ -626,37 +614,37 @@ public sealed interface Command {
     /** Sets a mute, or removes it if it is not active at {@code nowMillis}. */
     record MuteHealth(HealthMute mute, long nowMillis) implements Command {}
 
-    /** Forgets a host that has no mappings, and its secrets. */
+    /** Deletes a host that has no mappings, and its secrets. */
     record DeleteHost(String host) implements Command {}
 
-    /**
-     * Shows a volume to a known host; LUN -1 takes the lowest free one. The result's value is the
-     * LUN.
-     */
+    /** Maps a volume to a host; LUN -1 takes the lowest free one. The result's value is the LUN. */
     record MapVolume(Mapping mapping) implements Command {}
 
-    /** Takes a volume away from a host. */
+    /** Unmaps a volume from a host. */
     record UnmapVolume(String host, VolumeId volume) implements Command {}
 
-    /** Makes a host group, with nobody in it and nothing mapped to it. */
+    /** Creates an empty host group. */
     record CreateHostGroup(String group) implements Command {}
 
-    /** Forgets a host group that has no mappings; its hosts stay. */
+    /** Deletes a host group that has no mappings; its hosts stay. */
     record DeleteHostGroup(String group) implements Command {}
 
-    /** Shows a known host all that is mapped to a group; no LUN or volume of it may be in use. */
+    /**
+     * Adds a host to a group; none of the group's LUNs or volumes may already be in use on the
+     * host.
+     */
     record JoinHostGroup(String group, String host) implements Command {}
 
-    /** Takes away from a host what it sees through a group. */
+    /** Removes a host from a group, and with it the group's mappings. */
     record LeaveHostGroup(String group, String host) implements Command {}
 
     /**
-     * Shows a volume to every host of a group, now and later; LUN -1 takes the lowest that is free
-     * at all of them. The result's value is the LUN.
+     * Maps a volume to all current and future hosts of a group; LUN -1 takes the lowest that is
+     * free at all of them. The result's value is the LUN.
      */
     record MapVolumeToGroup(String group, VolumeId volume, int lun) implements Command {}
 
-    /** Takes a volume away from the hosts of a group. */
+    /** Unmaps a volume from the hosts of a group. */
     record UnmapVolumeFromGroup(String group, VolumeId volume) implements Command {}
 
     /** Adds an API token without recording its creator. */
@@ -701,8 +689,8 @@ public sealed interface Command {
     record FinishRecovery() implements Command {}
 
     /**
-     * A change that somebody asked the administration interface for: done once for each key, and
-     * told in the audit log. Its outcome is that of the change; a repeat has the first one's.
+     * A change requested through the administration API: applied once per idempotency key, and
+     * recorded in the audit log. Its outcome is that of the change; a retry gets the first outcome.
      */
     record Administer(AdminRequest request, Command change) implements Command {
         public Administer {
@@ -718,11 +706,11 @@ public sealed interface Command {
     }
 
     /**
-     * A request of the administration interface has been done, and is answered. What no command did
-     * gets its line in the audit log by this.
+     * Records the response to a completed API request. A request that submitted no command gets its
+     * audit entry here.
      *
      * @param status of HTTP, 200 to 299
-     * @param answer for repeats; empty if it is too long to be kept, or if there is none
+     * @param answer the response for retries; empty if it is too long to keep, or if there is none
      */
     record ConcludeRequest(AdminRequest request, int status, String answer) implements Command {}
 }

@@ -15,7 +15,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 final class CopyPointRules {
     private CopyPointRules() {}
 
-    /** Its owner holds writes meanwhile, as for a snapshot. */
+    /** The owner holds writes meanwhile, as for a snapshot. */
     static Result take(Step step, Command.TakeCopyPoint command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null) {
@@ -55,7 +55,7 @@ final class CopyPointRules {
         return count;
     }
 
-    /** First nobody can read it any more, then it is forgotten. Sent again it changes nothing. */
+    /** A copy point first becomes unreadable and is removed by a second command. Idempotent. */
     static Result end(Step step, Command.EndCopyPoint command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null) {

@@ -15,9 +15,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who may change a placement group's configuration, and to what (docs/protocol.md, "Configurations"
- * and "Restart"). Each rule here keeps a replica out that could lack an acknowledged write, or a
- * process that could act on a configuration that is no more.
+ * Rules for changing a placement group's configuration (docs/protocol.md, "Configurations" and
+ * "Restart"). Each rule here keeps a replica out that could lack an acknowledged write, or a
+ * process that could act on a configuration that has been superseded.
  */
 final class GroupRules {
     private GroupRules() {}
@@ -94,7 +94,7 @@ final class GroupRules {
         }
         if (!group.targets().contains(member.node())
                 || group.targetsIndex() != change.targetsIndex()) {
-            // Whoever was no target for a moment may have dropped what it had.
+            // A node that was briefly not a target may have dropped its replica.
             return step.rejected(
                     Reason.STALE,
                     "placement group "
@@ -138,8 +138,8 @@ final class GroupRules {
     }
 
     /**
-     * The primary has given up its lease before it asked, so nobody waits for that to run out. The
-     * former primary stays a member, and promises the new lead like every other.
+     * The primary released its lease before proposing this, so there is no wait for it to expire.
+     * It stays a member, and acknowledges the new term like any backup.
      */
     private static Result handOver(
             Step step, PgConfig group, ProcessId proposer, Change.HandOver change) {
@@ -184,10 +184,10 @@ final class GroupRules {
     }
 
     /**
-     * The proposer's configured process is gone, since its node registered another. So nothing more
-     * was acknowledged after what its device holds, and it may lead. The others of the last
-     * configuration that are in the same position hold the same promise, so they join at once and
-     * reconcile. What was only cached makes a difference: see {@link CachedWrites}.
+     * The proposer's configured process is gone, since its node has registered another. No write
+     * was acknowledged beyond what its device holds, so it may become primary. The same is true of
+     * other restarted members of the last configuration, so they join immediately and reconcile.
+     * Cached writes are an exception: see {@link CachedWrites}.
      */
     private static Result lead(Step step, PgConfig group, ProcessId proposer, boolean isAlone) {
         Member configured = group.members().get(proposer.node());
@@ -265,7 +265,7 @@ final class GroupRules {
                 step.index());
     }
 
-    /** Another primary: its lead begins with this epoch. */
+    /** A new primary, whose term begins with this epoch. */
     private static PgConfig led(
             Step step, PgConfig group, NodeId primary, SortedMap<NodeId, Member> members) {
         return new PgConfig(

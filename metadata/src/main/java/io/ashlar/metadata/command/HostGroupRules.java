@@ -234,7 +234,7 @@ final class HostGroupRules {
         return step.applied(with(state, withVolumes(group, volumes), changed));
     }
 
-    /** Takes a volume that is deleted, and that no host has a mapping of any more, out of all. */
+    /** Removes a deleted volume, which no host maps any more, from all groups. */
     static ControlState without(ControlState state, VolumeId volume) {
         TreeMap<String, HostGroup> groups = new TreeMap<>(state.hostGroups());
         groups.replaceAll((name, group) -> {
@@ -280,7 +280,7 @@ final class HostGroupRules {
         return null;
     }
 
-    /** At all hosts of the group, and for those that join it later among what it has itself. */
+    /** The lowest LUN that is free in the group and on all its hosts. */
     private static int lowestFree(ControlState state, HostGroup group) {
         BitSet taken = HostRules.takenByAnyHost(state);
         group.volumes().keySet().forEach(taken::set);

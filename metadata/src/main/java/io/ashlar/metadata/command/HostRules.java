@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Commands about hosts and what they see. */
+/** Commands about hosts and their mappings. */
 final class HostRules {
-    /** What every name for NVMe begins with. */
+    /** Prefix of every NVMe qualified name. */
     private static final String NQN = "nqn.";
 
     private HostRules() {}
@@ -250,7 +250,7 @@ final class HostRules {
         return step.applied(state.withMappings(command.host(), left));
     }
 
-    /** Hosts with a mapping of their own keep no second one: it is ended before. */
+    /** Rejected while the volume has a mapping to a single host or group. */
     static Result mapToEvery(Step step, Command.MapToEveryHost command) {
         ControlState state = step.state();
         VolumeRecord volume = state.volumes().get(command.volume());
@@ -315,7 +315,7 @@ final class HostRules {
                 : step.applied(step.state().withVolume(volume.shownAs(-1)));
     }
 
-    /** A host or group that a volume is mapped to, in words; null if there is none. */
+    /** Describes one of a volume's mappings; null if it has none. */
     private static @Nullable String mappedTo(ControlState state, VolumeId volume) {
         for (HostGroup group : state.hostGroups().values()) {
             if (group.volumes().containsValue(volume)) {
@@ -337,7 +337,7 @@ final class HostRules {
         return taken.nextClearBit(0);
     }
 
-    /** Who has a LUN that is wanted for all hosts, or null if it is free everywhere. */
+    /** Describes a user of a LUN that is wanted for all hosts; null if it is free everywhere. */
     static @Nullable String takenForAny(ControlState state, int lun) {
         VolumeRecord anyHost = ofAnyHost(state, lun);
         if (anyHost != null) {
@@ -363,7 +363,7 @@ final class HostRules {
         return null;
     }
 
-    /** Why a volume cannot be mapped under a LUN wherever it is, or null. */
+    /** Why a volume cannot be mapped with this LUN to any host; null if it can. */
     static @Nullable Result refusal(Step step, VolumeRecord volume, int lun) {
         if (lun < -1 || lun > Limits.LUN_MAX) {
             return step.rejected(
@@ -390,7 +390,10 @@ final class HostRules {
         return null;
     }
 
-    /** Those of hosts, by their groups too, those of groups, and those that the trash keeps. */
+    /**
+     * Counts the mappings of hosts, including those through groups, of groups, and of trashed
+     * volumes.
+     */
     static int countOfMappings(ControlState state) {
         int ofHosts = state.mappings().values().stream().mapToInt(SortedMap::size).sum();
         int kept = 0;
@@ -410,7 +413,7 @@ final class HostRules {
                         + " mappings; unmap a volume first");
     }
 
-    /** The mapping in words. */
+    /** Describes a mapping. */
     static String sees(ControlState state, Mapping mapping) {
         return "host "
                 + mapping.host()

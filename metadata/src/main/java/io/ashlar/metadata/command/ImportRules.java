@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands about imports. What an import writes goes to a layer of its own, so that it can be
- * dropped; one command begins it, and one makes all of it seen or none. Both open a new layer while
- * the volume's owner holds, which tells it that it can go on.
+ * Commands about imports. An import writes to its own layer, so that it can be discarded. One
+ * command begins it, and another exposes all of it or none. Both open a new layer while the
+ * volume's owner holds, which signals the owner to resume.
  */
 final class ImportRules {
     private ImportRules() {}
@@ -38,7 +38,7 @@ final class ImportRules {
             if (base == null) {
                 return SnapshotRules.notFound(step, volume);
             }
-            // What is written is dropped by going back to it.
+            // A cancelled import rolls back to the base.
             refusal = SnapshotRules.tooDeep(step, volume.name(), base.layers(volume.id()));
             if (refusal != null) {
                 return refusal;
@@ -74,7 +74,7 @@ final class ImportRules {
                         ? command.position() < running.position()
                         : running.isChecked();
         if (isBehind || command.position() < 0) {
-            return step.applied(step.state()); // overtaken by another node's
+            return step.applied(step.state()); // another node has recorded more progress
         }
         ImportRecord next =
                 new ImportRecord(
@@ -88,7 +88,7 @@ final class ImportRules {
                 Reason.NOT_FOUND, "this stream is not being imported; restart the import");
     }
 
-    /** All of it has come: from here on it is seen. */
+    /** Exposes the imported data. */
     static Result finish(Step step, Command.FinishImport command) {
         ControlState state = step.state();
         VolumeRecord volume = state.volumes().get(command.volume());
@@ -132,7 +132,7 @@ final class ImportRules {
     }
 
     /**
-     * It will not be finished: the volume shows what it did before, or is gone if there was none.
+     * Restores the volume's previous contents, or deletes a volume that was created for the import.
      */
     static Result cancel(Step step, Command.CancelImport command) {
         ControlState state = step.state();
@@ -159,8 +159,8 @@ final class ImportRules {
     }
 
     /**
-     * What a volume showed that showed its base. Where it was made smaller since the base was
-     * taken, the same layers end as early as before, however large the import has made it.
+     * The spans of a volume whose contents equalled its base. If it was shrunk after the base was
+     * taken, the spans keep those ends, even if the import has grown it.
      */
     private static List<LayerSpan> shown(VolumeRecord volume, SnapshotRecord base) {
         List<LayerSpan> now = volume.layers().layers(volume.id());

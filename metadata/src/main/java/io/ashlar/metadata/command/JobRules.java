@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands about jobs and settings. A node drains if and only if an administrator wants it; a drain
- * that is open says so of its node, always.
+ * Commands about jobs and settings. A node drains only at an administrator's request, and an open
+ * drain job implies that its node is DRAINING.
  */
 final class JobRules {
     private JobRules() {}
@@ -43,7 +43,7 @@ final class JobRules {
         };
     }
 
-    /** Drains a node: its open job stands, or one begins. */
+    /** Drains a node: keeps its open job, or starts one. */
     static Result drain(Step step, NodeRecord node, JobStamp stamp) {
         JobKind kind = new JobKind.Drain(node.id());
         Optional<JobRecord> open = step.state().jobs().openLike(kind);
@@ -275,7 +275,7 @@ final class JobRules {
                                 step.index())));
     }
 
-    /** The state in which a volume rests on nothing, if that was the job's. */
+    /** If the job was a flatten, removes the volume's dependency on its parent layers. */
     private static ControlState flattened(ControlState state, JobKind kind) {
         if (kind instanceof JobKind.Flatten(var id, long since)) {
             VolumeRecord volume = state.volumes().get(id);

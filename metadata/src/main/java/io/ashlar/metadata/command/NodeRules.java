@@ -114,7 +114,7 @@ final class NodeRules {
                 }
             }
         }
-        // What an administrator set stands until an administrator changes it.
+        // An administrator's settings survive the registration.
         return step.applied(
                 state.withNode(
                         known == null
@@ -246,9 +246,7 @@ final class NodeRules {
                 "there is no " + node + "; list the nodes and correct the id, or start it first");
     }
 
-    /**
-     * Refused while anything is on the node, and by name, so that its operator sees what is left.
-     */
+    /** Rejected while the node holds anything; the message says what is left. */
     static Result remove(Step step, Command.RemoveNode command) {
         ControlState state = step.state();
         NodeId node = command.node();

@@ -1,12 +1,12 @@
 package io.ashlar.metadata.command;
 
-/** What became of a command. */
+/** The outcome of a command. */
 public sealed interface Outcome {
     /**
      * It is durable on a majority and applied here.
      *
      * @param index its log index
-     * @param value what the command says that it gives, else 0
+     * @param value the command's result, or 0
      */
     record Applied(long index, long value) implements Outcome {}
 
@@ -15,18 +15,18 @@ public sealed interface Outcome {
      *
      * @param index its log index
      * @param reason for programs
-     * @param message for people: names the thing and the remedy
+     * @param message for users: the problem and the remedy
      */
     record Rejected(long index, Reason reason, String message) implements Outcome {}
 
-    /** Nobody knows whether it was, or will be, applied: no leader answered in time. */
+    /** No leader responded in time; the command may have been, or may still be, applied. */
     record Unknown(String message) implements Outcome {}
 
     /** Why a command was rejected. The codes are on disk. */
     enum Reason {
-        /** The thing is not there. */
+        /** The object does not exist. */
         NOT_FOUND(1),
-        /** It is there already, with other contents. */
+        /** The object already exists with other contents. */
         EXISTS(2),
         /** An epoch, incarnation or state is no longer what the command expected. */
         STALE(3),

@@ -17,14 +17,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that move a volume to another pool (ADR 18). Frozen layers are copied there, one after
- * the other; the last one is frozen while the volume's owner holds, and when all groups have it the
- * volume lies in the new pool by that very command, if nobody has become its owner since.
+ * Commands that move a volume to another pool (ADR 18). Frozen layers are copied one after the
+ * other. The last one is frozen while the volume's owner holds, and the command that reports its
+ * last group switches the pool, provided that the owner has not changed.
  */
 final class PoolMoveRules {
     private PoolMoveRules() {}
 
-    /** Why nothing new may rest on a volume now; null if it is not being moved. */
+    /** Why no new clone may depend on the volume; null if it is not being moved. */
     static @Nullable Result underWay(Step step, VolumeRecord volume) {
         return PoolMoves.of(step.state(), volume.id())
                 .map(job ->
@@ -94,7 +94,7 @@ final class PoolMoveRules {
                 stamp);
     }
 
-    /** A move that has brought the volume where it is has ended, though nobody has said so yet. */
+    /** Ends a previous move that has completed but is not yet marked as done. */
     private static Step withoutArrived(Step step, MovePool next, JobStamp stamp) {
         ControlState state = step.state();
         return state.jobs()
@@ -118,7 +118,7 @@ final class PoolMoveRules {
         return GroupSet.of(groups);
     }
 
-    /** What was written since the last layer is frozen, and copied next. */
+    /** Freezes the writes since the last layer, to be copied next. */
     static Result freeze(Step step, Command.FreezeForMove command) {
         JobRecord job = step.state().jobs().all().get(command.job());
         if (job == null || !job.isRunning() || !(job.kind() instanceof MovePool move)) {
@@ -146,14 +146,14 @@ final class PoolMoveRules {
         return step.applied(round(step, next, job, further), volume.layer());
     }
 
-    /** Has all groups of the new pool copy the oldest layer that they lack. */
+    /** Starts a round in which all groups of the new pool copy the oldest layer that they lack. */
     private static ControlState round(Step step, ControlState state, JobRecord job, MovePool move) {
         long due = move.due(VolumeRules.present(state, move.volume()));
         GroupSet left = due == 0 ? GroupSet.EMPTY : groups(state, move.pool());
         return state.withJobs(state.jobs().with(job.rounded(move.toCopy(due), left, step.index())));
     }
 
-    /** A group of the new pool has all of a layer. */
+    /** A group of the new pool has copied a layer. */
     static Result finish(Step step, Command.FinishLayer command) {
         ControlState state = step.state();
         JobRecord job = state.jobs().all().get(command.job());
@@ -162,7 +162,7 @@ final class PoolMoveRules {
         }
         GroupSet left = job.left().without(command.pg());
         if (move.copying() != command.layer() || left == job.left()) {
-            return step.applied(state); // said again
+            return step.applied(state); // a duplicate
         }
         JobRecord further =
                 job.advanced(

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Commands about pools, and where their groups ought to be. */
+/** Commands about pools and the placement of their groups. */
 final class PoolRules {
     private PoolRules() {}
 
@@ -150,8 +150,7 @@ final class PoolRules {
     }
 
     /**
-     * Nothing may be lost by that: whatever lies in the pool, if only in the trash or on its way
-     * there, keeps it.
+     * Rejected while any volume is in the pool, including trashed ones and those being moved there.
      */
     static Result delete(Step step, Command.DeletePool command) {
         ControlState state = step.state();
@@ -240,7 +239,7 @@ final class PoolRules {
     }
 
     /**
-     * What is wrong with a set of targets, or null. Two that were there already may share a failure
+     * What is wrong with a set of targets, or null. Two existing targets may share a failure
      * domain: an administrator has renamed it, and there may be no other place for either.
      */
     private static @Nullable String targetsProblem(
@@ -279,7 +278,7 @@ final class PoolRules {
         return null;
     }
 
-    /** A node that a check before has found. */
+    /** A node whose existence was already checked. */
     private static NodeRecord node(ControlState state, NodeId id) {
         NodeRecord node = state.nodes().get(id);
         if (node == null) {
@@ -290,7 +289,7 @@ final class PoolRules {
 
     /**
      * Spreads first members over the devices of each node in proportion to their capacity, counting
-     * what lies there already.
+     * existing replicas.
      */
     private static final class DeviceChoice {
         private final TreeMap<DeviceId, Integer> uses = new TreeMap<>();

@@ -41,7 +41,7 @@ final class ReservationCommands {
         return step.applied(next, result.verdict().code());
     }
 
-    /** What SPC-2 reserved ends with its session, at the latest with the process it was with. */
+    /** An SPC-2 reservation ends with its session, at the latest with the ingress process. */
     private static ReservationTable withoutEndedSession(
             ControlState state, ReservationTable table) {
         LegacyReservation held = table.legacy();

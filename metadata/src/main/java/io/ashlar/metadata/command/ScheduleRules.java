@@ -15,7 +15,7 @@ import java.util.TreeMap;
 final class ScheduleRules {
     private ScheduleRules() {}
 
-    /** Makes one, or changes the one of that name; what it has dealt with stays so. */
+    /** Creates or updates a schedule; an update keeps the last handled time. */
     static Result set(Step step, Command.SetSchedule command) {
         ControlState state = step.state();
         SnapshotSchedule schedule = command.schedule();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * layers of a volume is conditional on its access epoch, since its owner holds writes meanwhile.
  */
 final class SnapshotRules {
-    /** Names in a message. */
+    /** Maximum names listed in a message. */
     private static final int NAMED_MAX = 3;
 
     private SnapshotRules() {}
@@ -145,7 +145,10 @@ final class SnapshotRules {
         return step.applied(step.state().withVolume(volume.with(volume.layers().changed(changed))));
     }
 
-    /** Its data goes by and by: the groups' primaries trim what nobody can see any more. */
+    /**
+     * The data is reclaimed asynchronously: primaries trim the blocks that are no longer
+     * referenced.
+     */
     static Result delete(Step step, Command.DeleteSnapshot command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null) {
@@ -200,7 +203,7 @@ final class SnapshotRules {
         return shown(step, volume);
     }
 
-    /** Why a volume cannot be taken away: others need it, or it has what is to stay; or null. */
+    /** Why a volume cannot be removed: it has clones or protected snapshots; otherwise null. */
     static @Nullable Result shown(Step step, VolumeRecord volume) {
         List<String> kept = volume.layers().protectedSnapshots();
         if (!kept.isEmpty()) {
@@ -230,7 +233,7 @@ final class SnapshotRules {
     }
 
     /**
-     * What to do about a clone.
+     * The remedy for a dependent clone.
      *
      * @param layer as in {@link ControlState#clonesOf}
      */
@@ -239,7 +242,7 @@ final class SnapshotRules {
             return ", which is in the trash; purge it first";
         }
         if (!ControlState.restsOn(clone.layers().below(), volume, layer)) {
-            // It has a copy of its own, and snapshots from before that.
+            // The clone was flattened, but has snapshots from before that.
             return clone.layers().snapshots().values().stream()
                     .filter(snapshot -> ControlState.restsOn(snapshot.below(), volume, layer))
                     .findFirst()
@@ -292,7 +295,8 @@ final class SnapshotRules {
         }
         VolumeLayers kept =
                 volume.layers().frozen(command.safetyName(), volume.bytes(), command.millis());
-        // Without its end a snapshot would be torn, and what a smaller volume hides show later.
+        // Grow to the snapshot's size: it would be truncated otherwise, and the hidden part would
+        // reappear later.
         VolumeRecord whole = volume.withBytes(Math.max(volume.bytes(), to.bytes()));
         return step.applied(step.state().withVolume(whole.with(kept.rolledBack(volume.id(), to))));
     }
@@ -334,7 +338,7 @@ final class SnapshotRules {
                                 + " others; copy the data instead");
     }
 
-    /** Writable at once; it has the pool, the chunks and the groups of the volume. */
+    /** The clone is writable immediately, and has the source's pool, chunk size and groups. */
     static Result clone(Step step, Command.CloneVolume command) {
         ControlState state = step.state();
         VolumeRecord source = state.volumes().get(command.source());

@@ -4,7 +4,7 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 
-/** One command on its way through the state machine: where it stands, and its two ways out. */
+/** The state and log index at which a command is applied, with factories for its two outcomes. */
 record Step(ControlState state, long index) {
     private static final int MESSAGE_MAX = 400;
 

@@ -14,9 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Volumes on their way out. One in the trash is a volume like any other, with an owner and its
- * data, but no host sees it and its name is free; it comes back, or it is deleted when its time is
- * up.
+ * Commands about the trash. A trashed volume keeps its owner and data, but is unmapped and its name
+ * is free. It is either restored or purged when its time expires.
  */
 final class TrashRules {
     private TrashRules() {}
@@ -58,7 +57,7 @@ final class TrashRules {
         if (refusal != null) {
             return refusal;
         }
-        // Who has its LUN now keeps it: no LUN gets two meanings at a host.
+        // A volume that has taken the LUN since keeps it.
         boolean isFree =
                 trashed.anyHostLun() != -1
                         && HostRules.takenForAny(state, trashed.anyHostLun()) == null;
@@ -67,7 +66,7 @@ final class TrashRules {
                         .shownAs(isFree ? trashed.anyHostLun() : -1)
                         .with(volume.traits().with(Optional.empty()));
         ControlState next = state.withVolume(back);
-        // Who saw it sees it again, under the same LUN or not at all.
+        // Each former mapping is restored with the same LUN, or not at all.
         for (var group : trashed.groups().entrySet()) {
             next =
                     HostGroupRules.map(
@@ -148,7 +147,7 @@ final class TrashRules {
         return step.applied(state);
     }
 
-    /** The state in which no host sees the volume by a mapping. */
+    /** The state without any mapping of the volume. */
     static ControlState withoutMappings(ControlState state, VolumeRecord volume) {
         ControlState next = state;
         for (var entry : state.mappings().entrySet()) {

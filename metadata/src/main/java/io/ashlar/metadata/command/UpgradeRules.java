@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * rules never look at what this build supports.
  */
 public final class UpgradeRules {
-    /** So many fit a rejection's message, with the remedy. */
+    /** This many fit in a rejection's message together with the remedy. */
     private static final int NAMED_NODES_MAX = 24;
 
     private UpgradeRules() {}

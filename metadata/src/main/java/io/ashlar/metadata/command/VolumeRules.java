@@ -22,7 +22,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Commands about volumes and who owns them (docs/protocol.md, "One owner" and "Access epochs"). */
+/**
+ * Commands about volumes and their ownership (docs/protocol.md, "One owner" and "Access epochs").
+ */
 public final class VolumeRules {
     private static final byte[] IDENTITY_NAMESPACE =
             "ashlar-volume".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
@@ -96,7 +98,7 @@ public final class VolumeRules {
         return step.applied(state.withVolume(volume), id.value());
     }
 
-    /** What became of the creation of a volume, which is to acknowledge what is only cached. */
+    /** Sets replicated durability on a volume that was just created. */
     static Result replicated(Step step, Result created) {
         if (!(created.outcome() instanceof Outcome.Applied)) {
             return created;
@@ -171,7 +173,7 @@ public final class VolumeRules {
         return step.applied(TrashRules.withoutMappings(state, volume).withoutVolume(volume.id()));
     }
 
-    /** Hosts know a volume by its identity, so they notice nothing. */
+    /** Hosts identify a volume by its identity, so they are not affected. */
     static Result rename(Step step, Command.RenameVolume command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null || volume.isTrashed()) {
@@ -229,7 +231,10 @@ public final class VolumeRules {
                 step.state().withVolume(volume.with(volume.traits().withLabels(labels))));
     }
 
-    /** Why a volume cannot get a name, or null. Those in the trash have given theirs up. */
+    /**
+     * Why a volume cannot have a name; null if it can. Trashed volumes do not keep their names
+     * reserved.
+     */
     static @Nullable Result nameRefusal(Step step, String name) {
         if (!Names.isName(name)) {
             return step.rejected(
@@ -246,8 +251,8 @@ public final class VolumeRules {
     }
 
     /**
-     * Only larger: nothing that was issued under the former size is out of place after it, so no
-     * owner has to be drained for that (docs/protocol.md, "Sizes"), and nobody's data goes.
+     * Only grows: requests issued under the former size stay valid, so the owner need not drain
+     * (docs/protocol.md, "Sizes"), and no data is lost.
      */
     static Result grow(Step step, Command.GrowVolume command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
@@ -282,9 +287,9 @@ public final class VolumeRules {
     }
 
     /**
-     * What lay beyond the new end stays in frozen layers, of which this volume sees nothing there
-     * any more. So it need not be trimmed before the volume grows again, no late write can bring it
-     * back, and snapshots and clones have it still (ADR 20).
+     * Data beyond the new end stays in frozen layers, hidden from this volume. It therefore need
+     * not be trimmed before the volume grows again, no late write can bring it back, and snapshots
+     * and clones keep it (ADR 20).
      */
     static Result shrink(Step step, Command.ShrinkVolume command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
@@ -313,7 +318,7 @@ public final class VolumeRules {
     }
 
     /**
-     * Another layer is opened, so that no primary writes there before it knows of this (ADR 19).
+     * Opens a new layer, so that no primary writes to it before it has seen this change (ADR 19).
      */
     static Result harden(Step step, Command.HardenVolume command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
@@ -394,7 +399,7 @@ public final class VolumeRules {
                 volume.accessEpoch() + 1);
     }
 
-    /** A move by the owner itself, to a node that takes volumes. */
+    /** A handover by the owner itself, to an active node. */
     static Result moveOwnership(Step step, Command.MoveOwnership command) {
         VolumeRecord volume = step.state().volumes().get(command.volume());
         if (volume == null) {
@@ -461,7 +466,7 @@ public final class VolumeRules {
         return null;
     }
 
-    /** One that is known to be there. */
+    /** A volume that is known to exist. */
     static VolumeRecord present(ControlState state, VolumeId volume) {
         return java.util.Objects.requireNonNull(state.volumes().get(volume), "a volume");
     }
@@ -479,7 +484,7 @@ public final class VolumeRules {
     }
 
     /**
-     * What hosts know the volume by: the same on every node and forever, and another one in every
+     * The identity that hosts see: permanent, the same on every node, and different in every
      * cluster (docs/protocol.md, "Identity").
      */
     public static UUID identity(UUID clusterId, VolumeId id) {

@@ -1,8 +1,8 @@
 /**
- * What may change the control state: {@link io.ashlar.metadata.command.Command} lists it, {@link
- * io.ashlar.metadata.command.ControlStateMachine} hands each to the rules of its subject ({@code
- * VolumeRules}, {@code PoolRules} ...), and an {@link io.ashlar.metadata.command.Outcome} says what
- * became of it. Pure: the Raft engine below is replaceable.
+ * Changes of the control state: {@link io.ashlar.metadata.command.Command} lists them, {@link
+ * io.ashlar.metadata.command.ControlStateMachine} dispatches each to the rules of its subject
+ * ({@code VolumeRules}, {@code PoolRules} ...), and an {@link io.ashlar.metadata.command.Outcome}
+ * is the result. Pure, and independent of the Raft engine.
  */
 @NullMarked
 package io.ashlar.metadata.command;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface ConsensusEngine extends AutoCloseable {
     /**
-     * Proposes an entry, here if this node leads, else at the leader. Completes when it is durable
+     * Proposes an entry, forwarding it if this node is not the leader. Completes when it is durable
      * on a majority; this node may apply it sooner or later than that. A failure says nothing about
      * whether the entry is, or will be, in the log: proposing it again may put it there twice.
      */
@@ -29,32 +29,29 @@ public interface ConsensusEngine extends AutoCloseable {
     CompletableFuture<Void> readBarrier(Duration timeout);
 
     /**
-     * Replaces the voters by others: one node more, less or another at a time. A node that follows
-     * may be given a vote, and one that loses its vote goes on following. Not for the vote of the
-     * leader: it hands over first.
+     * Changes the voters, adding, removing or replacing one at a time. A listener may become a
+     * voter, and a voter that loses its vote becomes a listener. The leader must transfer
+     * leadership before it loses its vote.
      *
-     * @param expected the present voters; if they are others by now, nothing changes
-     * @param leaving nodes that do not even follow any more
+     * @param expected the current voters; if they differ, nothing changes
+     * @param leaving nodes to remove as listeners too
      */
     CompletableFuture<Void> changeVoters(
             List<Voter> expected, List<Voter> voters, Set<NodeId> leaving);
 
-    /**
-     * Has this node follow the log without a vote, from when the voters take it in; for a node that
-     * is not to vote, or not yet.
-     */
+    /** Joins as a non-voting listener, once the voters have added this node. */
     void follow();
 
     /** Asks the present leader to hand over. */
     CompletableFuture<Void> transferLeadership(NodeId to);
 
-    /** Gives up the lead, if this node has it and is not the only voter. */
+    /** Steps down if this node is the leader and not the only voter. */
     void stepDown();
 
     /** Runs {@code pong} once the engine's request threads have finished what is queued now. */
     void ping(Runnable pong);
 
-    /** Tells where nodes say that their engines listen now; those that have moved are found. */
+    /** Sets the Raft addresses that the nodes have registered, so that moved nodes are reached. */
     void onRegistered(Map<NodeId, String> raftAddresses);
 
     /** Writes a snapshot now; completes with its log index. */
@@ -66,12 +63,12 @@ public interface ConsensusEngine extends AutoCloseable {
     boolean isStale();
 
     /**
-     * Whether a node has confirmed what this one sends as the leader within a few timeouts; true if
-     * this node does not lead.
+     * Whether a node has acknowledged this leader's appends within a few timeouts; true if this
+     * node is not the leader.
      */
     boolean isFollowing(NodeId node);
 
-    /** Stops taking part. The state machine gets no calls after it has returned. */
+    /** Stops the engine. The state machine gets no calls after this returns. */
     @Override
     void close();
 }

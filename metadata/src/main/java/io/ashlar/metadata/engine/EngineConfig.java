@@ -10,17 +10,17 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * What an engine is started with.
+ * Configuration of an engine.
  *
  * @param node this node
  * @param raftAddress where it listens, {@code host:port}
  * @param clusterId names the log; nodes of another cluster are refused
  * @param directory its own; holds nothing else
- * @param voters of a new cluster; later the log says who votes
+ * @param voters of a new cluster; later the log defines the voters
  * @param bootstrap whether an empty directory may be formatted as that of a first voter
  * @param bootId of the host's kernel
- * @param timing how fast it notices and how often it tidies up
- * @param halted told once why the engine stopped for good; must end the process
+ * @param timing timeouts and snapshot thresholds @param halted called once when the engine stops
+ *     permanently; must end the process
  * @param tls empty if the cluster is open
  */
 public record EngineConfig(
@@ -38,7 +38,7 @@ public record EngineConfig(
         voters = List.copyOf(voters);
     }
 
-    /** Of an open cluster. */
+    /** For a cluster without TLS. */
     public EngineConfig(
             NodeId node,
             String raftAddress,
@@ -63,13 +63,13 @@ public record EngineConfig(
     }
 
     /**
-     * Times and thresholds.
+     * Timeouts and thresholds.
      *
-     * @param electionMin a follower that heard nothing for so long asks for votes at the earliest
-     * @param electionMax and at the latest
+     * @param electionMin lower bound of the election timeout
+     * @param electionMax its upper bound
      * @param snapshotEntries log entries between snapshots
-     * @param keepEntries log entries before the newest snapshot that are kept, so that a short
-     *     absence needs no snapshot
+     * @param keepEntries log entries kept before the newest snapshot, so that a short absence needs
+     *     no snapshot transfer
      */
     public record Timing(
             Duration electionMin, Duration electionMax, long snapshotEntries, long keepEntries) {

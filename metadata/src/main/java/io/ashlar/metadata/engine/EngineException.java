@@ -1,6 +1,6 @@
 package io.ashlar.metadata.engine;
 
-/** The engine could not start, or could not do in time what it was asked. */
+/** The engine could not start, or an operation failed or timed out. */
 public final class EngineException extends RuntimeException {
     public EngineException(String message) {
         super(message);

@@ -5,11 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where an engine stands.
+ * Status of an engine. @param role this node's Raft role @param leader the leader known to
+ * it @param term the newest term known to it
  *
- * @param role what this node is at the moment
- * @param leader whom it takes for the leader
- * @param term the newest that it has heard of
  * @param committedIndex log index up to which it knows entries to be committed
  * @param appliedIndex log index up to which the state machine has applied
  * @param flushedIndex log index up to which its log is on stable storage
@@ -17,8 +15,8 @@ import java.util.Optional;
  * @param voters by the newest configuration in its log
  * @param canVote whether this node votes now; a new voter does so shortly after {@code voters}
  *     names it
- * @param isInTouch whether a leader was heard of, or as leader a majority, within a few timeouts,
- *     and the log is not stale
+ * @param isInTouch whether it had contact with a leader, or as leader with a majority, within a few
+ *     timeouts, and the log is not stale
  */
 public record EngineStatus(
         Role role,
@@ -32,14 +30,14 @@ public record EngineStatus(
         boolean canVote,
         boolean isInTouch) {
 
-    /** What a node is in its cluster's log. */
+    /** A node's Raft role. */
     public enum Role {
         LEADER,
         FOLLOWER,
         CANDIDATE,
-        /** Follows without a vote. */
+        /** Replicates the log without a vote. */
         LISTENER,
-        /** Takes no part any more. */
+        /** The engine has stopped. */
         STOPPED
     }
 }

@@ -3,9 +3,8 @@ package io.ashlar.metadata.engine;
 import java.nio.ByteBuffer;
 
 /**
- * What an engine drives: deterministic, and told everything by the log. All calls but {@link
- * #check} come from one thread at a time. Whatever is thrown by another than {@code check} stops
- * the node.
+ * The deterministic state machine that an engine drives. All calls except {@link #check} come from
+ * one thread at a time, and an exception from any of them halts the node.
  */
 public interface ReplicatedStateMachine {
     /**
@@ -20,13 +19,13 @@ public interface ReplicatedStateMachine {
      */
     void apply(long index, ByteBuffer entry);
 
-    /** All of the state. */
+    /** Serializes the whole state. */
     byte[] save();
 
-    /** Replaces all of the state by what {@link #save} gave, on this node or another. */
+    /** Replaces the whole state with the result of {@link #save}, from this node or another. */
     void load(byte[] snapshot);
 
-    /** What a node is told that asks before it joins the log. Called by any thread. */
+    /** The state sent to a node that asks for it before joining the log. Called by any thread. */
     default byte[] view() {
         return new byte[0];
     }

@@ -1,6 +1,6 @@
 /**
- * What the control plane needs of a consensus engine, in words that no engine owns. Nothing of an
- * engine crosses this boundary; one suite of contract tests holds for any.
+ * The control plane's interface to a consensus engine. No engine's types cross this boundary, and
+ * one suite of contract tests applies to every engine.
  */
 @NullMarked
 package io.ashlar.metadata.engine;

@@ -24,16 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what the {@link PlacementController} wants, on the node whose engine leads: looks, submits,
- * and looks again when all that it submitted is decided. Runs on every node. Owned by one shard.
+ * Runs the {@link PlacementController} on the Raft leader: plans, submits the commands, and plans
+ * again when all have completed. Every node runs one. Owned by one shard.
  */
 public final class ControlLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
-    /** How ownership of a volume gets to another node; calls back when that is decided. */
+    /** Moves a volume's ownership to another node, and calls back with the outcome. */
     public interface VolumeMover {
         /**
-         * @param done called on the loop's shard: empty if it moved, else what came in the way
+         * @param done called on the loop's shard: empty if it moved, otherwise the error
          */
         void move(VolumeRecord volume, NodeRecord to, Consumer<String> done);
     }
@@ -54,11 +54,11 @@ public final class ControlLoop {
 
     /**
      * @param self the node that it runs on
-     * @param wallMillis milliseconds since 1970, for people to read in jobs
-     * @param hears whether a process has been heard lately
-     * @param links between which nodes links are broken
-     * @param tick how often it looks
-     * @param rules {@link HealingRules#ALL} in every product
+     * @param wallMillis milliseconds since 1970, for the timestamps of jobs
+     * @param hears whether a process has responded recently
+     * @param links the broken links between nodes
+     * @param tick the planning interval
+     * @param rules {@link HealingRules#ALL} in production
      */
     public ControlLoop(
             NodeId self,
@@ -92,7 +92,7 @@ public final class ControlLoop {
                         outcome -> done.accept(problem(outcome)));
     }
 
-    /** Begins; to be called once, from any thread. The result ends it. */
+    /** Starts the loop; call once, from any thread. Running the result stops it. */
     public Runnable start() {
         shard.execute(this::tick);
         return () -> shard.execute(() -> ended = true);
@@ -143,12 +143,12 @@ public final class ControlLoop {
         }
     }
 
-    /** Who is heard and does not follow the log gets nothing, like one that is silent. */
+    /** A node that responds but does not replicate the log is treated as unresponsive. */
     private boolean isFit(ProcessId process) {
         return hears.test(process) && metadata.isFollowing(process.node());
     }
 
-    /** With a line in the audit log, as if somebody had asked for it. */
+    /** Purges a volume with an audit log entry, like an API request. */
     private void purge(ControlState state, Command.PurgeVolume purge, long millis) {
         String name = state.nameOf(purge.volume());
         AdminRequest asked =
@@ -167,7 +167,7 @@ public final class ControlLoop {
                 shard,
                 outcome -> {
                     if (outcome instanceof Outcome.Applied) {
-                        LOG.info("{} is deleted for good: it had its time in the trash", name);
+                        LOG.info("{} is purged: its time in the trash has expired", name);
                     }
                     onEnd(purge.toString(), problem(outcome));
                 });
@@ -182,7 +182,7 @@ public final class ControlLoop {
         }
     }
 
-    /** What came in the way of a command, or nothing. */
+    /** A command's error; empty if it was applied. */
     private static String problem(Outcome outcome) {
         return switch (outcome) {
             case Outcome.Applied _ -> "";

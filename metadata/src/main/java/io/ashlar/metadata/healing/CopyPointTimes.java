@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Ends the snapshots behind tokens when their time is up (ADR 15), whoever took them and whatever
- * became of it. Time counts from when this leader first saw them, by its own clock: so none ends
- * early, however clocks differ, and a change of leader gives it more.
+ * Expires the snapshots behind ROD tokens (ADR 15), regardless of which node took them. Time is
+ * measured by this leader's monotonic clock from when it first saw them, so clock skew never
+ * expires one early, and a leader change only extends it.
  */
 final class CopyPointTimes {
     private record Key(VolumeId volume, long layer, boolean isOver) {}
@@ -25,7 +25,7 @@ final class CopyPointTimes {
         seenNanos.clear();
     }
 
-    /** Those whose time is up, at most so many. */
+    /** Commands for at most {@code max} expired copy points. */
     List<Command> step(ControlState state, long nowNanos, int max) {
         Map<Key, Long> seen = new HashMap<>();
         List<Command> ends = new ArrayList<>();

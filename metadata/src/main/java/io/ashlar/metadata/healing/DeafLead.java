@@ -7,20 +7,19 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Finds that the leader of the control plane hears too few of the others: what it sends arrives, so
- * that they stand by it, but nobody can ask anything of it, so that no change of the cluster gets
- * through. Then it is to hand over, to each of the others in turn; and again only when it has heard
- * a majority in between, or after a while. For the fault may be one of the paths by which nodes
- * hear each other, which are not those of the control plane: then the lead must not go round all
- * the time; or nobody could take it, and somebody may be able to later.
+ * Detects that the Raft leader is isolated: its messages arrive, so followers keep it as leader,
+ * but no request reaches it and the cluster cannot change. It then transfers leadership, trying
+ * each other voter in turn, and tries again only after it has received from a majority or after a
+ * delay. The delay keeps leadership from circulating when only the liveness paths, which are
+ * separate from Raft's, are broken; the retry covers a transfer that no node could accept at first.
  *
- * <p>Pure; it takes no part in safety. Owned by one shard.
+ * <p>Pure; safety does not depend on it. Owned by one shard.
  */
 public final class DeafLead {
-    /** What is lost by a moment of silence should be less than what an election costs. */
+    /** A brief outage should cost less than an election. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    /** After that long it asks them again. */
+    /** After this time all voters are tried again. */
     static final Duration ROUND = Duration.ofSeconds(30);
 
     private final NodeId self;
@@ -34,11 +33,11 @@ public final class DeafLead {
     }
 
     /**
-     * Looks once; to be called often, whoever leads.
+     * Checks once; call it often, on every node.
      *
-     * @param leads whether this node does
-     * @param isDeaf whether it hears no majority of the voters
-     * @return to whom the lead should go now, if it should
+     * @param leads whether this node is the leader
+     * @param isDeaf whether it receives from no majority of the voters
+     * @return the node to transfer leadership to now, if any
      */
     public Optional<NodeId> look(
             List<NodeId> voters, boolean leads, boolean isDeaf, long nowNanos) {

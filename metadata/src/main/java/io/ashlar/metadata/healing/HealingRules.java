@@ -5,38 +5,38 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * The rules of the control loop and its jobs that can be switched off, each, to prove that the
- * tests would notice. All are on in every product. A new rule is one line here, one question where
- * it is kept, and one line in a list of mutants.
+ * Switches for the rules of the control loop and its jobs, which prove that the tests detect each
+ * rule's absence. All are on in production. A new rule needs a constant here, one condition where
+ * it is enforced, and an entry in a list of mutants.
  *
- * @param off the rules that are not kept
+ * @param off the disabled rules
  */
 public record HealingRules(Set<Rule> off) {
-    /** What is kept, unless it is switched off. */
+    /** Each rule is enforced unless it is switched off. */
     public enum Rule {
         /** A drain or a rebuild that is paused changes no targets. */
         PAUSE_HOLDS,
-        /** What an operator has cancelled does not begin again by itself. */
+        /** A job that an operator cancelled does not restart automatically. */
         CANCEL_HOLDS,
-        /** Replicas move for evenness only while a rebalance runs. */
+        /** Replicas move for balance only while a rebalance job runs. */
         EVEN_BY_JOB,
-        /** A new leader counts from its own start for how long a node has been silent. */
+        /** A new leader measures a node's downtime from its own election. */
         OWN_SILENCE,
-        /** Only a silent node is rebuilt; one that is back keeps what is planned for it. */
+        /** Only an unresponsive node is rebuilt; one that has returned stays a target. */
         SILENT_ONLY,
-        /** A group that is on its way to a target which is heard is left alone. */
+        /** A group that is moving to a responsive target is not retargeted. */
         ONE_MOVE,
-        /** Few groups of a node move at a time. */
+        /** The number of concurrent moves per node is limited. */
         FEW_MOVES,
         /** A drain is done when the node owns no volume either. */
         DRAIN_ALL,
-        /** A scrub is done when every group was reported, also those of silent primaries. */
+        /** A scrub is done when every group was reported, also those of unresponsive primaries. */
         SCRUB_ALL,
-        /** Groups are led by who reaches their replicas and all others that lead. */
+        /** A group's primary must reach its replicas and all other primaries. */
         LINKED_LEADS
     }
 
-    /** What runs in production. */
+    /** The production rules. */
     public static final HealingRules ALL = new HealingRules(EnumSet.noneOf(Rule.class));
 
     public HealingRules {
@@ -45,12 +45,12 @@ public record HealingRules(Set<Rule> off) {
         off = Collections.unmodifiableSet(copy);
     }
 
-    /** All but these; for tests. */
+    /** All rules except these; for tests. */
     public static HealingRules without(Rule first, Rule... others) {
         return new HealingRules(EnumSet.of(first, others));
     }
 
-    /** Whether the rule is kept. */
+    /** Whether the rule is enforced. */
     public boolean has(Rule rule) {
         return !off.contains(rule);
     }

@@ -22,11 +22,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Begins the jobs that nobody needs to ask for, and says of all how far they are and when they have
- * ended. What is left of a job follows from the state, so whoever leads next says the same.
+ * Starts automatic jobs, and updates the progress and state of all jobs. A job's remaining work is
+ * derived from the control state, so the next leader computes the same.
  */
 final class JobKeeper {
-    /** Counts of a job that runs, and what is to be said of it. */
+    /** A running job's new state, remaining work and note. */
     private record Judgement(State state, long left, String note) {
         static Judgement running(long left, String note) {
             return new Judgement(State.RUNNING, left, note);
@@ -50,9 +50,9 @@ final class JobKeeper {
     }
 
     /**
-     * Looks once.
+     * Runs one pass.
      *
-     * @param unevenGroups that ought to lie elsewhere for no reason but evenness
+     * @param unevenGroups groups that should move only for balance
      */
     static List<Command> step(
             Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
@@ -63,7 +63,7 @@ final class JobKeeper {
         return keeper.commands;
     }
 
-    // ---- beginning
+    // ---- starting jobs
 
     private void beginRebuilds() {
         for (NodeId id : situation.away()) {
@@ -81,14 +81,14 @@ final class JobKeeper {
         }
     }
 
-    /** Once for a process: it is done, or an operator did not want it. */
+    /** A process is rebuilt at most once, whether that finished or an operator cancelled it. */
     private boolean wasRebuilt(NodeRecord node) {
         return Situation.lastRebuild(state, node)
                 .map(last -> last.state() != State.CANCELLED || isUnwanted(last))
                 .orElse(false);
     }
 
-    /** A node that came back ended its rebuild itself; it may be away again. */
+    /** A rebuild cancelled by the node's return may start again. */
     private boolean isUnwanted(JobRecord cancelled) {
         JobStamp ended = cancelled.ended();
         return ended != null && ended.byOperator() && cancelHolds();
@@ -118,8 +118,8 @@ final class JobKeeper {
     }
 
     /**
-     * Stands for all that evenness depends on: nodes and pools, as far as the planner looks at
-     * them. The same on every node that leads.
+     * A hash of everything that the balance depends on: the nodes and pools, as the planner sees
+     * them. It is the same on every leader.
      */
     static long layout(Situation situation) {
         long sum = 17;
@@ -153,7 +153,7 @@ final class JobKeeper {
         submit(job, judgement);
     }
 
-    /** What has lost its sense ends while it is paused, too. */
+    /** Cancels a paused job that has become obsolete. */
     private void endIfMoot(JobRecord job) {
         Judgement judgement =
                 switch (job.kind()) {

@@ -29,20 +29,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what moves when nodes join, drain or stay away: plain code that gets the state, who is
- * heard and the time, and gives changes. It never makes anything less safe: it only says where
- * replicas ought to be. Their primaries bring them there, and take nobody out before the new ones
- * are in sync. So it needs no lock and no memory but since when nodes have been silent or back; two
- * of them at once disturb each other at worst. Owned by one shard.
+ * Decides what moves when nodes join, drain or stay down. It computes changes from the control
+ * state, liveness and time. It only sets targets, so it cannot reduce safety: primaries move the
+ * replicas, and remove no member before the new ones are in sync. It therefore needs no lock, and
+ * remembers only since when nodes have been down or back; two concurrent instances at worst undo
+ * each other's work. Owned by one shard.
  *
- * <p>Replicas move for a job that runs: a drain, a rebuild, a rebalance. Only what a group lacks it
- * gets without one.
+ * <p>Replicas move only for a running drain, rebuild or rebalance job. Missing replicas are added
+ * without a job.
  */
 public final class PlacementController {
-    /** Changes asked for in one step; the next step takes the others. */
+    /** Maximum changes per step; the next step continues. */
     private static final int CHANGES_MAX = 64;
 
-    /** Ownerships moved in one step. */
+    /** Maximum ownership moves per step. */
     private static final int VOLUMES_MAX = 4;
 
     private final HealingRules rules;
@@ -53,7 +53,7 @@ public final class PlacementController {
     private final TrashTimes trashTimes = new TrashTimes();
 
     /**
-     * @param rules {@link HealingRules#ALL} in every product
+     * @param rules {@link HealingRules#ALL} in production
      * @param votes whether a node has a vote; its drain is not done until it has none
      */
     public PlacementController(HealingRules rules, Predicate<NodeId> votes) {
@@ -62,19 +62,18 @@ public final class PlacementController {
     }
 
     /**
-     * What ought to be done now.
+     * The changes to make now.
      *
      * @param retargets new targets and preferred primaries
-     * @param volumes owners that ought to be others, since theirs drain
-     * @param jobs that begin, get on, or end, volumes whose time in the trash is up, and snapshots
-     *     behind tokens whose time is up
+     * @param volumes new owners for the volumes of draining nodes
+     * @param jobs job starts and updates, and expiries of trashed volumes and copy points
      */
     public record Plan(
             List<Command.RetargetGroup> retargets,
             SortedMap<VolumeId, NodeId> volumes,
             List<Command> jobs) {}
 
-    /** Forgets who was silent: what this process heard while it did not lead says little. */
+    /** Resets the timers, because observations made as a follower are unreliable. */
     public void restart() {
         if (rules.has(Rule.OWN_SILENCE)) {
             silence.restart();
@@ -84,11 +83,11 @@ public final class PlacementController {
     }
 
     /**
-     * Looks once.
+     * Plans one step.
      *
-     * @param hears whether a process has been heard lately
-     * @param known between which nodes links are broken
-     * @param stamp for what it does to jobs
+     * @param hears whether a process has responded recently
+     * @param known the broken links between nodes
+     * @param stamp for changes of jobs
      */
     public Plan step(
             ControlState state,
@@ -119,14 +118,13 @@ public final class PlacementController {
     }
 
     /**
-     * Which of the wanted changes are made now: few groups of a node move at a time, and a group
-     * that is on its way to a target that can be reached is left alone, since its learner would
-     * have to begin anew.
+     * Selects the changes to make now. Concurrent moves per node are limited, and a group that is
+     * moving to a reachable target is not retargeted, since its catch-up would restart.
      */
     private static final class Moves {
         final List<Command.RetargetGroup> taken = new ArrayList<>();
 
-        /** Groups that ought to move for evenness. */
+        /** Groups that should move for balance. */
         int uneven;
 
         private final Situation situation;
@@ -164,7 +162,7 @@ public final class PlacementController {
             return record != null && record.adminState() == AdminState.DRAINING;
         }
 
-        /** Whether a replica moves although nobody leaves, and none is lacking. */
+        /** Whether a replica moves although no node is leaving and no replica is missing. */
         private boolean isForEvenness(PgConfig group, SortedSet<NodeId> wanted) {
             TreeSet<NodeId> given = new TreeSet<>(group.targets());
             given.removeAll(wanted);
@@ -177,7 +175,7 @@ public final class PlacementController {
                 return;
             }
             if (wanted.targets().equals(group.targets()) && isDraining(wanted.primary())) {
-                return; // its drain is paused: leads do not come back to it meanwhile
+                return; // the drain is paused: the node must not become preferred primary again
             }
             boolean isForEvenness = isForEvenness(group, wanted.targets());
             uneven += isForEvenness ? 1 : 0;
@@ -203,7 +201,9 @@ public final class PlacementController {
         }
     }
 
-    /** Volumes of draining nodes, each to the active node that is heard and owns fewest. */
+    /**
+     * Assigns each volume of a draining node to the responsive active node that owns the fewest.
+     */
     private static SortedMap<VolumeId, NodeId> volumes(Situation situation, Links links) {
         ControlState state = situation.state();
         TreeMap<NodeId, Integer> owned = new TreeMap<>();

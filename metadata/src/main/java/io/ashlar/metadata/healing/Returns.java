@@ -9,18 +9,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Who has come back of the nodes that are being rebuilt. One that has just died counts as heard for
- * some seconds, and whoever asks for its rebuild at once is right: it is back only if it is heard
- * for longer than that. Owned by one shard.
+ * Detects that a node under rebuild has returned. A node that has just died still counts as
+ * responsive for some seconds, during which an operator may rightly request its rebuild, so it
+ * counts as back only after responding for longer than that. Owned by one shard.
  */
 final class Returns {
-    /** More than twice as long as the dead are taken for alive. */
+    /** More than twice the failure detection time. */
     private static final long NANOS = 10_000_000_000L;
 
-    /** By the number of the rebuild: since when its node is heard. */
+    /** By rebuild job id: since when its node has been responding. */
     private final TreeMap<Long, Long> heardSinceNanos = new TreeMap<>();
 
-    /** Looks once. */
+    /** Returns the nodes that are back. */
     SortedSet<NodeId> look(ControlState state, SortedSet<NodeId> silent, long nowNanos) {
         Map<Long, NodeId> heard = new TreeMap<>();
         state.jobs()

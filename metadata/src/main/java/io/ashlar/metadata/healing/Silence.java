@@ -9,22 +9,25 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Since when nodes have not been heard, by this process while it leads. Owned by one shard. */
+/**
+ * Tracks since when nodes have been unresponsive, while this process is the leader. Owned by one
+ * shard.
+ */
 public final class Silence {
     private final TreeMap<NodeId, Long> sinceNanos = new TreeMap<>();
 
-    /** Who is silent now, and who has been for so long that it counts as away. */
+    /** The unresponsive nodes, and those among them that have exceeded the away timeout. */
     public record Absent(SortedSet<NodeId> silent, SortedSet<NodeId> away) {}
 
-    /** Forgets it all: what this process heard while it did not lead says little. */
+    /** Resets the timers, because observations made as a follower are unreliable. */
     public void restart() {
         sinceNanos.clear();
     }
 
     /**
-     * Looks once.
+     * Updates the timers.
      *
-     * @param hears whether a process has been heard lately
+     * @param hears whether a process has responded recently
      */
     public Absent look(ControlState state, Predicate<ProcessId> hears, long nowNanos) {
         long awayNanos = state.settings().away().toNanos();

@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the control loop judges by, in one step.
+ * The input of one step of the control loop.
  *
- * @param silent nodes that are not heard now
- * @param away of these, those that have been silent for the time that is set
- * @param back nodes that were being rebuilt, and are heard again
- * @param leaving nodes that are to hold nothing: a drain or a rebuild of them is not paused
- * @param rules {@link HealingRules#ALL} in every product
+ * @param silent unresponsive nodes
+ * @param away those among them that have exceeded the away timeout
+ * @param back nodes under rebuild that respond again
+ * @param leaving nodes to be emptied by a drain or rebuild that is not paused
+ * @param rules {@link HealingRules#ALL} in production
  */
 record Situation(
         ControlState state,
@@ -32,7 +32,7 @@ record Situation(
         SortedSet<NodeId> leaving,
         HealingRules rules) {
 
-    /** Finds out who leaves: jobs say so, and their pause or end keeps a node from it. */
+    /** Derives the leaving nodes from the jobs; a paused or ended job does not count. */
     static Situation of(
             ControlState state,
             SortedSet<NodeId> silent,
@@ -79,7 +79,7 @@ record Situation(
                 .max(Comparator.comparingLong(JobRecord::id));
     }
 
-    /** Nodes that have yet to learn the group, and can. */
+    /** Responsive targets that are not members yet. */
     TreeSet<NodeId> receivers(PgConfig group, SortedSet<NodeId> targets) {
         TreeSet<NodeId> receivers = new TreeSet<>(targets);
         receivers.removeAll(group.members().keySet());
@@ -87,18 +87,18 @@ record Situation(
         return receivers;
     }
 
-    /** Whether replicas of the group are on their way. */
+    /** Whether any replica of the group is moving. */
     boolean isUnderWay(PgConfig group) {
         return !receivers(group, group.targets()).isEmpty()
                 || !group.targets().containsAll(group.members().keySet());
     }
 
-    /** Whether a node holds a group, or ought to. */
+    /** Whether a node is a member or target of a group. */
     static boolean holds(PgConfig group, NodeId node) {
         return group.members().containsKey(node) || group.targets().contains(node);
     }
 
-    /** Why a node that leaves cannot become empty: what is planned for it has no other place. */
+    /** Why a leaving node cannot be emptied; null if its replicas can be placed elsewhere. */
     @Nullable String obstacle(NodeId node) {
         return Obstacle.of(state, node, n -> !silent.contains(n.id()) && !leaving.contains(n.id()));
     }

@@ -14,14 +14,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes volumes whose time in the trash is up. That is counted by the leader's monotonic clock,
- * so a wrong wall clock deletes nothing, and noted now and then, so that another leader goes on
- * from there: volumes stay up to {@link #NOTED_EVERY} longer by that, never shorter.
+ * Purges volumes whose time in the trash has expired. The leader measures it by its monotonic
+ * clock, so a wrong wall clock deletes nothing, and checkpoints it periodically for the next
+ * leader. A leader change keeps a volume up to {@link #NOTED_EVERY} longer, never shorter.
  */
 final class TrashTimes {
     static final Duration NOTED_EVERY = Duration.ofMinutes(10);
 
-    /** A volume as the state shows it, or will when what was to be noted is there. */
+    /**
+     * A trashed volume as it is in the state, or will be once the pending checkpoint is applied.
+     */
     private record Seen(VolumeId volume, long trashedMillis, long leftMillis) {}
 
     private Map<Seen, Long> sinceNanos = new HashMap<>();
@@ -30,7 +32,7 @@ final class TrashTimes {
         sinceNanos.clear();
     }
 
-    /** At most so many volumes that go, and what has to be noted of the others. */
+    /** At most {@code max} purges, and a checkpoint for the other volumes if one is due. */
     List<Command> step(ControlState state, long nowNanos, int max) {
         Map<Seen, Long> since = new HashMap<>();
         List<Command> commands = new ArrayList<>();

@@ -22,16 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the votes of the control plane where {@link Votes} wants them, on the node whose engine
- * leads; gives the lead away where {@link DeafLead} says so; and takes a node out of it for good.
- * Owned by one shard, but for {@link #takeOut}.
+ * On the Raft leader, applies the voter changes that {@link Votes} plans and the leadership
+ * transfers that {@link DeafLead} asks for. Also removes a node from the Raft group. Owned by one
+ * shard, except for {@link #takeOut}.
  */
 public final class VoterLoop {
     private static final Logger LOG = LoggerFactory.getLogger(VoterLoop.class);
 
     private static final Duration TICK = Duration.ofMillis(500);
 
-    /** How often it looks at the votes; what it does takes a moment. */
+    /** Ticks between checks of the voters, long enough for a change to complete. */
     private static final int TICKS_PER_LOOK = 10;
 
     private final Clock clock;
@@ -49,8 +49,8 @@ public final class VoterLoop {
     private boolean undecided;
 
     /**
-     * @param hears whether a process has been heard lately
-     * @param links between which nodes links are broken
+     * @param hears whether a process has responded recently
+     * @param links the broken links between nodes
      */
     public VoterLoop(
             Clock clock,
@@ -69,7 +69,7 @@ public final class VoterLoop {
         this.cutOffLead = new DeafLead(self);
     }
 
-    /** Begins; to be called once, from any thread. The result ends it. */
+    /** Starts the loop; call once, from any thread. Running the result stops it. */
     public Runnable start() {
         shard.execute(this::tick);
         return () -> shard.execute(() -> ended = true);
@@ -110,7 +110,10 @@ public final class VoterLoop {
                 });
     }
 
-    /** A node that does not reach the leader can change nothing; another may reach all. */
+    /**
+     * A node that cannot reach the leader can change nothing, so prefer a leader that reaches more
+     * nodes.
+     */
     private void giveUpCutOffLead(boolean isLeader) {
         if (undecided) {
             return;
@@ -171,7 +174,7 @@ public final class VoterLoop {
     }
 
     /**
-     * Takes a node out of the control plane's log, on any node; its vote goes to another. From any
+     * Removes a node from the Raft group and moves its vote to another. Works on any node, from any
      * thread. Fails with an {@link IllegalStateException} if there is none to take it.
      */
     public CompletableFuture<Void> takeOut(NodeId node) {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides who votes in the control plane: as many nodes as the administrator has set, or else at
+ * Chooses the voters of the control plane: as many nodes as the administrator has set, or else at
  * least {@link #WANTED} if there are so many; in different failure domains if possible; and none
  * that is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set, so
- * this class takes no part in safety.
+ * safety does not depend on this class.
  *
  * <p>A step adds, removes or replaces one voter, and never leaves a configuration whose majority is
  * not running: Ratis could neither commit nor undo it.
@@ -31,23 +31,23 @@ public final class Votes {
 
     private Votes() {}
 
-    /** What is to be done next about the votes. */
+    /** The next change of the voters. */
     public sealed interface Step {
-        /** Nothing. */
+        /** No change. */
         record Keep() implements Step {}
 
         /** The leader, which is to lose its vote, hands over first. */
         record HandOver(NodeId to) implements Step {}
 
-        /** These vote from now on. */
+        /** The new voters. */
         record Change(List<Voter> voters) implements Step {}
     }
 
     /**
      * The next step.
      *
-     * @param leader of the control plane, which looks
-     * @param absent who is silent, and who for so long that its vote goes to another
+     * @param leader the Raft leader, which runs this
+     * @param absent the unresponsive nodes, and those that are away long enough to lose their vote
      */
     public static Step next(
             ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
@@ -90,8 +90,8 @@ public final class Votes {
     }
 
     /**
-     * How a node's vote goes to another, since the node is to be removed; empty if there is none
-     * that could take it and the others would be too few.
+     * The voters after a node's removal; empty if no node can take its vote and too few would
+     * remain.
      */
     public static Optional<List<Voter>> without(
             ControlState state, List<Voter> voters, NodeId node, Set<NodeId> silent) {
@@ -246,7 +246,7 @@ public final class Votes {
         return voters.stream().filter(voter -> !voter.node().equals(node)).toList();
     }
 
-    /** Of these nodes, none of which votes, the first in a domain where nobody else does. */
+    /** The first of these non-voters in a failure domain without a voter, or else the first. */
     private static NodeRecord best(ControlState state, List<Voter> others, List<NodeRecord> heirs) {
         TreeSet<String> taken = domains(state, others);
         return heirs.stream()

@@ -1,8 +1,7 @@
 /**
- * What the leader of the control plane does by itself: {@link
- * io.ashlar.metadata.healing.ControlLoop} has replicas and volumes moved when nodes come and go,
- * and {@link io.ashlar.metadata.healing.VoterLoop} the votes. What they decide is in plain classes
- * beside them.
+ * The Raft leader's automatic actions: {@link io.ashlar.metadata.healing.ControlLoop} moves
+ * replicas and volumes when nodes come and go, and {@link io.ashlar.metadata.healing.VoterLoop}
+ * moves votes. The decisions are made by pure classes in this package.
  */
 @NullMarked
 package io.ashlar.metadata.healing;

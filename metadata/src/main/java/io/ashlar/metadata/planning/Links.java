@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which nodes do not reach each other although both live, and which of them give way
- * (docs/protocol.md, "Broken links"). Who knows the same links comes to the same decision, and
- * comes to it again. Immutable. It takes no part in safety.
+ * The broken links between live nodes, and the nodes that therefore yield their primary and owner
+ * roles (docs/protocol.md, "Broken links"). The result is a deterministic function of the links.
+ * Immutable; safety does not depend on it.
  */
 public final class Links {
     /** One direction between two nodes. */
@@ -35,14 +35,14 @@ public final class Links {
 
     private final SortedSet<Link> lost;
 
-    /** By node, whom it does not reach or is not reached by. */
+    /** For each node, the peers to or from which a link is broken. */
     private final SortedMap<NodeId, SortedSet<NodeId>> missing = new TreeMap<>();
 
     private final SortedSet<NodeId> givingWay = new TreeSet<>();
 
     /**
-     * @param lost directions in which nothing arrives
-     * @param mended those in which it does again, and not for long enough to count on them
+     * @param lost broken directions
+     * @param mended directions that work again, but not yet for long enough to be trusted
      */
     public Links(Collection<Link> lost, Collection<Link> mended) {
         this.lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
@@ -56,7 +56,10 @@ public final class Links {
         missing.computeIfAbsent(link.to, _ -> new TreeSet<>()).add(link.from);
     }
 
-    /** Whoever has most broken links, and of several the last, until the others are all linked. */
+    /**
+     * Repeatedly picks the node with the most broken links, the highest id among equals, until the
+     * rest are fully connected.
+     */
     private void decide() {
         TreeMap<NodeId, TreeSet<NodeId>> left = new TreeMap<>();
         missing.forEach((node, others) -> left.put(node, new TreeSet<>(others)));
@@ -84,25 +87,25 @@ public final class Links {
         return missing.isEmpty();
     }
 
-    /** Directions in which nothing arrives now. */
+    /** The directions that are broken now. */
     public SortedSet<Link> lost() {
         return lost;
     }
 
-    /** Whether a node is to lead and own nothing, as far as others can. */
+    /** Whether a node should be neither primary nor owner where another node can be. */
     public boolean givesWay(NodeId node) {
         return givingWay.contains(node);
     }
 
-    /** Whom a node does not reach, or is not reached by. */
+    /** The peers to or from which a node's link is broken. */
     public SortedSet<NodeId> missing(NodeId node) {
         return Collections.unmodifiableSortedSet(
                 missing.getOrDefault(node, Collections.emptySortedSet()));
     }
 
     /**
-     * Who may lead a group: nodes that do not give way and reach all its replicas, which can keep
-     * them in sync; else any that do not give way; else all.
+     * The candidates for a group's primary: nodes that do not yield and reach all its replicas;
+     * failing that, any that do not yield; failing that, all.
      */
     SortedSet<NodeId> leaders(SortedSet<NodeId> candidates, SortedSet<NodeId> replicas) {
         TreeSet<NodeId> staying = new TreeSet<>(candidates);
@@ -116,9 +119,9 @@ public final class Links {
     }
 
     /**
-     * How badly a node is placed to own a volume of a pool: the number of nodes that it does not
-     * reach, since no path by these works; of placement groups that such a node leads; and one more
-     * if it gives way. Zero while its links are whole.
+     * The penalty for a node as owner of a volume in a pool: the number of nodes that it does not
+     * reach, whose host paths would fail, plus the groups of which such a node is primary, plus one
+     * if it yields. Zero while its links are intact.
      */
     public int hindrance(NodeId node, int pool, ControlState state) {
         SortedSet<NodeId> others = missing(node);

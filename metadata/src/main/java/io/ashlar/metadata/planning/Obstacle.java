@@ -9,15 +9,15 @@ import io.ashlar.metadata.state.Pool;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What keeps a node from becoming empty. */
+/** Explains why a node cannot be emptied. */
 public final class Obstacle {
     private Obstacle() {}
 
     /**
-     * Why what is planned for a node has no other place; null if it has. A clause without an end,
-     * so that callers can add what else may be done.
+     * Why a node's replicas cannot be placed elsewhere; null if they can. The text has no final
+     * punctuation, so that callers can append alternatives.
      *
-     * @param mayTake whether a node is there to take something
+     * @param mayTake whether a node is available as a target
      */
     public static @Nullable String of(
             ControlState state, NodeId node, Predicate<NodeRecord> mayTake) {

@@ -22,9 +22,9 @@ import java.util.TreeSet;
 
 /**
  * Decides where placement groups go (docs/protocol.md, "Placement"). Pure: its result is proposed
- * as commands and stored, never computed again by those who look placement up.
+ * as commands and stored, never recomputed on lookup.
  *
- * <p>Weighted rendezvous hashing says which nodes a group would like; quotas, in proportion to the
+ * <p>Weighted rendezvous hashing ranks the nodes for each group; quotas, in proportion to the
  * nodes' weights as far as failure domains permit, say how many groups a node gets. So loads follow
  * weights to within one group, and a node that comes or goes moves little more than its share.
  */
@@ -53,14 +53,14 @@ public final class Planner {
     }
 
     /**
-     * New placements for those groups of a pool that want others, given the nodes as they are:
-     * missing replicas are filled, groups move from nodes above their quota to nodes below it, and
-     * leads are evened out. A cordoned node keeps what it has and gets nothing new. What cannot be
-     * placed elsewhere under the failure-domain rule stays where it is.
+     * New placements for those groups of a pool that need to change: missing replicas are filled,
+     * groups move from nodes above their quota to nodes below it, and primaries are balanced. A
+     * cordoned node keeps what it has and gets nothing new. What cannot be placed elsewhere under
+     * the failure-domain rule stays where it is.
      *
      * @param leaving nodes whose replicas must find another place: draining, or away for long
      * @param holding nodes that get nothing new for the moment
-     * @param links who can lead which replicas
+     * @param links restricts the choice of primaries
      */
     public static SortedMap<PgId, Placement> retarget(
             ControlState state, Pool pool, Set<NodeId> leaving, Set<NodeId> holding, Links links) {
@@ -99,7 +99,7 @@ public final class Planner {
         return changes;
     }
 
-    /** Who takes the place of nodes that leave, where an administrator has said so. */
+    /** The successors that an administrator has named for leaving nodes. */
     private static SortedMap<NodeId, NodeId> heirs(ControlState state, Set<NodeId> leaving) {
         TreeMap<NodeId, NodeId> heirs = new TreeMap<>();
         for (NodeRecord node : state.nodes().values()) {
@@ -111,8 +111,8 @@ public final class Planner {
     }
 
     /**
-     * What was found, and of the present targets those that nothing takes the place of; the last
-     * ones even if they have come to share a failure domain: that is no reason to drop a copy.
+     * The new targets, plus current targets that have no replacement, even if they now share a
+     * failure domain: that is no reason to drop a replica.
      */
     private static SortedSet<NodeId> keptToo(
             ControlState state, SortedSet<NodeId> present, SortedSet<NodeId> found, int replicas) {
@@ -163,9 +163,10 @@ public final class Planner {
     }
 
     /**
-     * Chooses who leads each group first: the target that leads least so far, the one that led
-     * longest ago first, so that consecutive groups, which hold consecutive chunks, alternate over
-     * the nodes. Then chains of groups hand the lead on from who leads most to who leads least.
+     * Chooses each group's first primary: the target with the fewest primaries so far, least
+     * recently chosen first, so that consecutive groups, which hold consecutive chunks, alternate
+     * over the nodes. Then shifts primaries along chains of groups from the most to the least
+     * loaded node.
      */
     static List<NodeId> primaries(List<SortedSet<NodeId>> targets) {
         TreeMap<NodeId, Integer> leads = new TreeMap<>();
@@ -189,9 +190,10 @@ public final class Planner {
     }
 
     /**
-     * The same for groups that have a preferred primary already: it stays where that is as good.
+     * As above, for groups that already have a preferred primary, which is kept where it is as
+     * good.
      *
-     * @param candidates of each group; one of them is chosen
+     * @param candidates for each group's primary
      */
     private static List<NodeId> preferences(
             List<NodeId> present, List<SortedSet<NodeId>> candidates) {
@@ -225,17 +227,17 @@ public final class Planner {
             nodes.forEach(node -> leads.putIfAbsent(node, 0));
         }
         while (handOn(targets, primaries, leads)) {
-            // each turn lowers the sum of squares of the loads, so this ends
+            // each iteration lowers the sum of the squared loads, so this terminates
         }
     }
 
-    /** Moves one lead along a chain from a node to one that leads at least two groups fewer. */
+    /** Moves one primary role along a chain to a node that has at least two fewer. */
     private static boolean handOn(
             List<SortedSet<NodeId>> targets,
             List<NodeId> primaries,
             TreeMap<NodeId, Integer> leads) {
         for (NodeId from : leads.keySet()) {
-            // Breadth first over "leads a group of which the other is a target".
+            // Breadth-first search over "is primary of a group that has the other as a target".
             TreeMap<NodeId, Integer> groupThatReached = new TreeMap<>();
             List<NodeId> reached = new ArrayList<>(List.of(from));
             for (int next = 0; next < reached.size(); next++) {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /**
  * How many groups each failure domain and each node ought to hold, in proportion to weights and
  * rounded up or down. A domain holds a group at most once, so a heavy domain's quota ends at the
- * number of groups, and the rest falls to the others. Who is rounded up is who holds more already,
- * so that nothing moves for the sake of rounding.
+ * number of groups, and the rest falls to the others. Those that already hold more are rounded up,
+ * so that rounding causes no moves.
  *
  * @param domains sum to the number of replicas of all groups together
  * @param nodes those of a domain sum to the domain's
@@ -52,9 +52,9 @@ public record Quotas(SortedMap<String, Integer> domains, SortedMap<NodeId, Integ
     }
 
     /**
-     * Shares a total out by weight, none above the cap: whole parts first, then one more each to
-     * those that hold as much already, then to the largest remainders. What a capped one leaves is
-     * shared among the others again.
+     * Divides a total by weight, with no share above the cap: integer parts first, then one more
+     * for each that already holds that many, then for the largest remainders. The excess of a
+     * capped share is redistributed.
      */
     private static <K extends Comparable<K>> TreeMap<K, Integer> share(
             long total, int cap, Map<K, Long> weights, Map<K, Integer> held) {

@@ -3,8 +3,8 @@ package io.ashlar.metadata.planning;
 import io.ashlar.common.NodeId;
 
 /**
- * Weighted rendezvous hashing: how much a group likes a node. Depends on nothing but the two and
- * the weight, so a node that comes or goes changes no preference among the others.
+ * Weighted rendezvous hashing: a group's preference for a node. It depends only on the two and the
+ * weight, so a node that comes or goes changes no preference among the others.
  */
 public final class Rendezvous {
     /** Higher is better; -weight / ln(u) for a u in (0, 1) drawn by hashing group and node. */

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups' targets while they are being planned. Starts from what stands, takes away as little
- * as quotas ask for, and fills what is missing. The failure-domain rule is never bent; quotas are,
- * if they cannot all be met.
+ * The groups' targets during planning. Starts from the current targets, removes as few as the
+ * quotas require, and fills the gaps. The failure-domain rule always holds; quotas are exceeded if
+ * they cannot all be met.
  */
 public final class Slots {
     /** Most chains in one plan; the next plan goes on. */
@@ -31,8 +31,8 @@ public final class Slots {
     private final TreeMap<NodeId, Integer> loads = new TreeMap<>();
 
     /**
-     * @param present targets as they stand; those on nodes that are not known any more, or that
-     *     share a failure domain with another by now, are dropped
+     * @param present the current targets; those on nodes that are not known any more, or that share
+     *     a failure domain with another by now, are dropped
      * @param known nodes that may keep what they have
      * @param open those of them that may get more
      */
@@ -66,8 +66,8 @@ public final class Slots {
     }
 
     /**
-     * Moves groups from nodes above their quota to nodes below it: first what was only just put
-     * there, which costs nothing, then those that gain most. Where the failure-domain rule leaves
+     * Moves groups from nodes above their quota to nodes below it: first those placed in this plan,
+     * which cost nothing to move, then those that gain most. Where the failure-domain rule leaves
      * no direct way, along a chain of nodes.
      */
     public void moveAboveQuota() {
@@ -119,8 +119,8 @@ public final class Slots {
     private record Hop(int group, NodeId from) {}
 
     /**
-     * Moves one group each along the shortest chain from a node above its quota to one below; tells
-     * whether there was any.
+     * Moves one group each along the shortest chain from a node above its quota to one below;
+     * returns whether one exists.
      */
     private boolean moveAlongChain() {
         TreeMap<NodeId, Hop> reachedBy = new TreeMap<>();
@@ -169,7 +169,7 @@ public final class Slots {
         return true;
     }
 
-    /** Gives what a node leaves to its heir, where the failure-domain rule permits. */
+    /** Gives a leaving node's groups to its successor, where the failure-domain rule permits. */
     public void handDown(Map<NodeId, NodeId> heirs) {
         for (int group = 0; group < targets.size(); group++) {
             for (NodeId node : present.get(group)) {
@@ -206,8 +206,8 @@ public final class Slots {
 
     /**
      * The node for one more replica of a group. A domain that must hold every group from here on to
-     * meet its quota goes first, then what the group likes best among the nodes below their quota,
-     * then whatever is furthest below it in proportion.
+     * meet its quota goes first, then the group's highest-ranked node among the nodes below their
+     * quota, then whatever is furthest below it in proportion.
      */
     private @Nullable NodeId choose(int group, int groupsLeft) {
         TreeSet<String> taken = domainsOf(group);
@@ -238,7 +238,7 @@ public final class Slots {
         return best;
     }
 
-    /** Who could take a group over from a node and would still be within its quota. */
+    /** The best node that could take over a group and stay within its quota. */
     private @Nullable NodeId bestOther(int group, NodeId held) {
         NodeId best = null;
         for (NodeId node : open.keySet()) {
@@ -251,7 +251,7 @@ public final class Slots {
         return best;
     }
 
-    /** Whether a node may have a group in another's stead, by the failure-domain rule. */
+    /** Whether the failure-domain rule lets a node replace another in a group. */
     private boolean mayTakeOver(int group, NodeId held, NodeId node) {
         NodeRecord heir = open.get(node);
         if (heir == null || targets.get(group).contains(node)) {

@@ -1,6 +1,6 @@
 /**
- * Where replicas ought to be: {@link io.ashlar.metadata.planning.Planner}, and what it is made of:
- * preferences, quotas, and the filling of groups under both.
+ * Replica placement: {@link io.ashlar.metadata.planning.Planner}, with its rendezvous hashing,
+ * quotas and slot filling.
  */
 @NullMarked
 package io.ashlar.metadata.planning;

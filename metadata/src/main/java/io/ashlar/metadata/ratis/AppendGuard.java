@@ -15,21 +15,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a follower confirm only what its log holds on stable storage, whatever Ratis says. Two ways
- * were found in which Ratis 3.3.0 confirms more:
+ * Ensures that a follower acknowledges only entries that are durable in its log. Ratis 3.3.0
+ * acknowledges more in two known cases:
  *
  * <ul>
- *   <li>It takes an append for the repeat of one under way if both start at the same entry, even if
- *       the second is longer, and confirms the longer one without writing it. (The option that does
- *       this is off, see RatisProperties; this is the second lock on the door.)
- *   <li>Without that option it confirms an append whose entries are all in memory already, though
- *       the first append of them may still wait for its fsync.
+ *   <li>It treats an append as a duplicate of one in flight if both start at the same entry, even
+ *       if the second is longer, and acknowledges the longer one without writing it.
+ *       (RatisProperties turns that option off; this class is a second safeguard.)
+ *   <li>Without that option it acknowledges an append whose entries are all in memory, although
+ *       their first append may still be waiting for its fsync.
  * </ul>
  *
- * <p>The leader counts such an answer towards the majority. So an acknowledged command could be
- * lost with one node, and the follower never caught up, since the leader thought that it had. An
- * answer that does not hold becomes one of inconsistency, which makes the leader send the entries
- * again.
+ * <p>The leader counts such a reply towards the majority. A committed command could then be lost
+ * with one node, and the follower would never catch up. This class turns a false acknowledgement
+ * into an inconsistency reply, which makes the leader resend the entries.
  */
 final class AppendGuard {
     private static final Logger LOG = LoggerFactory.getLogger(AppendGuard.class);
@@ -40,7 +39,7 @@ final class AppendGuard {
         this.server = server;
     }
 
-    /** The answer to an append, or what becomes of it; given as it comes, now or later. */
+    /** Checks the reply to an append, which may be a value or a future. */
     @Nullable Object check(AppendEntriesRequestProto request, @Nullable Object result) {
         return switch (result) {
             case CompletableFuture<?> answer ->
@@ -73,7 +72,7 @@ final class AppendGuard {
                 .build();
     }
 
-    /** What a snapshot covers may be out of the log already. */
+    /** Entries covered by a snapshot may already be purged. */
     private static boolean holds(RaftLog log, TermIndex last) {
         return last.getIndex() <= log.getSnapshotIndex()
                 || (last.getIndex() <= log.getFlushIndex() && log.contains(last));

@@ -7,8 +7,8 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Who sends the log to followers, while this node leads. Ratis makes them by its factory and
- * commits on another thread; this is how the one hears of the other. Safe for use by any thread.
+ * The leader's log appenders. Ratis creates them through its factory and commits on another thread;
+ * this class connects the two. Thread-safe.
  */
 final class Appenders {
     private final Set<LogAppender> running = ConcurrentHashMap.newKeySet();
@@ -21,7 +21,7 @@ final class Appenders {
         return parameters;
     }
 
-    /** Those of the server that is made with these parameters; of a mere client, new ones. */
+    /** The instance of the server with these parameters; a new one for a client. */
     static Appenders of(Parameters parameters) {
         Appenders appenders =
                 parameters == null
@@ -38,7 +38,7 @@ final class Appenders {
         running.remove(appender);
     }
 
-    /** Those whose threads run. */
+    /** The appenders whose threads are running. */
     List<LogAppender> running() {
         return running.stream().filter(LogAppender::isRunning).toList();
     }
@@ -56,12 +56,12 @@ final class Appenders {
         hasRestarted = false;
     }
 
-    /** What stands before every read. */
+    /** The leadership check that precedes every read. */
     LeadConfirmations lead() {
         return lead;
     }
 
-    /** Wakes each, to tell its follower what is committed. */
+    /** Wakes each appender to send the new commit index. */
     void onCommitted() {
         running.forEach(LogAppender::notifyLogAppender);
     }

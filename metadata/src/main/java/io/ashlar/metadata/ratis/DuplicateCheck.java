@@ -35,7 +35,7 @@ final class DuplicateCheck {
         run(config, queries, voters);
     }
 
-    /** The same, asking these nodes. */
+    /** As above, querying these nodes. */
     static void run(EngineConfig config, PeerQueries queries, Collection<Voter> voters) {
         Optional<String> original;
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -21,20 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a follower stand for election as soon as its leader has been silent for the shortest
- * time-out. Ratis 3.3 sleeps for a whole random time-out before it looks, so that it notices after
- * one to two of them; and two followers that look at the same moment split the vote and wait again.
- * Here they stand in turn. As in Ratis' own pre-vote, which it leaves out of an election that is
- * asked for, a majority must have lost the leader, too: a node that alone does not hear it deposes
- * nobody.
+ * Starts an election as soon as the leader has been silent for the minimum election timeout. Ratis
+ * 3.3 sleeps for a whole random timeout before it checks, so it takes one to two timeouts to
+ * notice, and two followers that check at the same moment split the vote. Here followers take
+ * turns. A requested election skips Ratis's pre-vote, so this class runs its own: a majority must
+ * have lost the leader too, and a single disconnected node cannot depose it.
  *
- * <p>Any election is safe at any time; this is about time alone, and Ratis' own time-outs go on
- * beside it. Looked at by the watchdog's thread; votes are asked for on threads of their own.
+ * <p>Elections are always safe; this only saves time, and Ratis's own timeouts still apply. Polled
+ * by the watchdog's thread; pre-votes are requested on separate threads.
  */
 final class EarlyElection {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
 
-    /** By so much later than the one before it each further follower stands. */
+    /** The delay between the turns of successive followers. */
     private static final Duration TURN = Duration.ofMillis(300);
 
     private final RaftServer server;
@@ -43,8 +42,8 @@ final class EarlyElection {
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
     /**
-     * @param silence of the leader after which the first follower stands; no shorter than Ratis'
-     *     shortest time-out, within which voters stand by a leader
+     * @param silence leader silence after which the first follower starts an election; at least
+     *     Ratis's minimum timeout, within which voters reject pre-votes
      */
     EarlyElection(RaftServer server, RaftServer.Division division, Duration silence) {
         this.server = server;
@@ -52,7 +51,7 @@ final class EarlyElection {
         this.silence = silence;
     }
 
-    /** To be called often; asks for votes if it is time. */
+    /** Call often; requests pre-votes when it is this follower's turn. */
     void look() {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
@@ -81,8 +80,8 @@ final class EarlyElection {
     }
 
     /**
-     * After which silence of the leader a follower stands, in milliseconds; never if it has no
-     * vote.
+     * The leader silence after which a follower starts an election, in milliseconds; never for a
+     * listener.
      */
     static long dueMillis(
             Duration silence, RaftPeerId self, RaftPeerId leader, Collection<RaftPeerId> voters) {
@@ -108,7 +107,7 @@ final class EarlyElection {
                         .toList();
         AtomicInteger open = new AtomicInteger(others.size());
         if (others.isEmpty()) {
-            isAsking.set(false); // of two voters the other must be there
+            isAsking.set(false); // with two voters, no majority exists without the leader
         }
         for (RaftPeerId other : others) {
             Thread.ofVirtual()
@@ -142,9 +141,12 @@ final class EarlyElection {
         }
     }
 
-    /** In the leader's name, as if it had handed over; refused if another has taken its place. */
+    /**
+     * Starts the election as if the leader had transferred leadership; rejected if the leader has
+     * changed.
+     */
     private void stand(RaftPeerId leader, TermIndex last) {
-        LOG.info("{} is silent, {} stands for election", leader, server.getId());
+        LOG.info("{} is silent, {} starts an election", leader, server.getId());
         try {
             server.startLeaderElection(
                     StartLeaderElectionRequestProto.newBuilder()
@@ -152,7 +154,7 @@ final class EarlyElection {
                             .setLeaderLastEntry(last.toProto())
                             .build());
         } catch (IOException | RuntimeException e) {
-            LOG.info("it does not stand: {}", e.toString());
+            LOG.info("the election was not started: {}", e.toString());
         }
     }
 

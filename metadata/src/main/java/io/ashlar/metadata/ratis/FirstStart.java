@@ -28,22 +28,22 @@ import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Asks other nodes what they know of this one, when its own directory does not say.
+ * Queries other nodes about this one when its own directory is inconclusive.
  *
- * <p>Before an empty directory is formatted: whether this node has taken part before. An operator
- * may have left bootstrap on and then lost the disk, or a node that was given a vote later lost its
- * disk; it would vote where it has voted. Others that do not answer, or were themselves started
- * anew since they heard of it, cannot tell; so this catches the mistake and proves nothing.
+ * <p>Before formatting an empty directory: whether this node has been a member before. If an
+ * operator left bootstrap on and the disk was lost, or a later voter lost its disk, the node could
+ * vote twice in a term. Nodes that do not respond, or have restarted since, cannot tell, so this
+ * check catches the mistake but is no proof.
  *
- * <p>When Ratis has closed itself: whether this node's vote was taken, or the node removed, while
- * it was away.
+ * <p>When Ratis has closed itself: whether this node lost its vote, or was removed, while it was
+ * down.
  */
 final class FirstStart {
     private static final long ANSWER_MILLIS_MAX = 2000;
 
     private FirstStart() {}
 
-    /** What another node told. */
+    /** Another node's reply. */
     private record Answer(NodeId witness, GroupInfoReply info) {
         boolean isOfLeader() {
             return info.getRoleInfoProto().getRole() == RaftPeerRole.LEADER;
@@ -79,7 +79,7 @@ final class FirstStart {
     /**
      * Before the first start in an empty directory.
      *
-     * @throws EngineException if another node has heard of this node's log, or counts on its vote
+     * @throws EngineException if another node knows of this node's log, or counts it as a voter
      */
     static void check(EngineConfig config, RaftProperties properties, RaftDirectory.Use use) {
         List<Answer> answers = ask(config, properties, Peers.toRatis(config.voters()));
@@ -108,7 +108,7 @@ final class FirstStart {
                 });
     }
 
-    /** Whether any of these nodes has this one follow without a vote. */
+    /** Whether any of these nodes lists this one as a listener. */
     static boolean isListenerTo(
             EngineConfig config, RaftProperties properties, Collection<RaftPeer> others) {
         return ask(config, properties, others).stream()
@@ -183,7 +183,7 @@ final class FirstStart {
                             client.getGroupManagementApi(Peers.id(other))
                                     .info(group.getGroupId())));
         } catch (IOException | RuntimeException e) {
-            return Optional.empty(); // not there, or not yet
+            return Optional.empty(); // unreachable, or not started yet
         }
     }
 }

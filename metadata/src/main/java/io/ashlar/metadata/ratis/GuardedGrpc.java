@@ -11,8 +11,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis's transport over gRPC, with {@link GuardedServer} before what others ask and {@link
- * PromptAppender} towards it. Ratis makes it by name.
+ * Ratis's gRPC transport, with {@link GuardedServer} for incoming requests and {@link
+ * PromptAppender} for outgoing appends. Ratis instantiates it by name.
  */
 public final class GuardedGrpc implements RpcType {
     @Override

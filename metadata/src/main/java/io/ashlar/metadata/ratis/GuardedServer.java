@@ -21,8 +21,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's server as other nodes reach it: what it confirms to a leader passes {@link AppendGuard},
- * and it gives a read index when {@link LeadConfirmations} permit it.
+ * A proxy for Ratis's server, for requests from other nodes: append replies pass {@link
+ * AppendGuard}, and a read index waits for {@link LeadConfirmations}.
  */
 final class GuardedServer implements InvocationHandler {
     private final RaftServer server;
@@ -72,8 +72,8 @@ final class GuardedServer implements InvocationHandler {
     }
 
     /**
-     * Nodes move, and an address may be another's now: what is meant for that one must not be
-     * answered in its name, or one log would count twice.
+     * An address may have been reassigned to another node. Answering a request meant for that node
+     * would count one log twice.
      */
     private void checkReceiver(@Nullable Object asked) throws IOException {
         RaftRpcRequestProto request = header(asked);

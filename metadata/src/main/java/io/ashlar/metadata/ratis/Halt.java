@@ -5,10 +5,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells the node once that the engine has stopped, unless it was asked to. Safe for use by any
- * thread.
- */
+/** Reports once that the engine has stopped unexpectedly. Thread-safe. */
 final class Halt {
     private static final Logger LOG = LoggerFactory.getLogger(Halt.class);
 
@@ -20,7 +17,7 @@ final class Halt {
         this.config = config;
     }
 
-    /** From now on a stop is no news; returns whether it was none before. */
+    /** Marks a stop as expected; returns whether it already was. */
     boolean expect() {
         return isExpected.getAndSet(true);
     }

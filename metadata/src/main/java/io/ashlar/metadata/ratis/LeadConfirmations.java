@@ -16,14 +16,13 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Has a majority of the voters confirm that this node still leads, after somebody has asked for a
- * read index. Ratis 3.3 does so only if something was committed since it last did, and lets a read
- * share the answers to heartbeats that left before it came. So a leader that was cut off, or stood
- * still, would answer for what others have changed meanwhile, until it steps down. Its own check is
- * off (see RatisProperties), and every way to a read index leads through here.
+ * Confirms this node's leadership with a majority of the voters after a read index is requested.
+ * Ratis 3.3 does so only if something was committed since its last check, and lets a read use
+ * replies to heartbeats sent before it arrived. A partitioned or paused leader would thus serve
+ * stale reads until it steps down. Ratis's own check is off (see RatisProperties), and every read
+ * index passes through this class.
  *
- * <p>It costs a heartbeat to each voter, which all who ask at that moment share, and nothing is
- * written. Safe for use by any thread.
+ * <p>It costs one heartbeat per voter, shared by concurrent readers, and no write. Thread-safe.
  */
 final class LeadConfirmations {
     private static final long GIVE_UP_MILLIS = 2_000;
@@ -32,7 +31,7 @@ final class LeadConfirmations {
     private final Set<Round> open = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param appenders those that run now
+     * @param appenders the running appenders
      */
     LeadConfirmations(Set<LogAppender> appenders) {
         this.appenders = appenders;
@@ -42,7 +41,7 @@ final class LeadConfirmations {
         final RaftServer.Division division;
         final long term;
 
-        /** The first heartbeat of each that leaves after the question. */
+        /** Each appender's first call id after the request. */
         final Map<LogAppender, Long> firstCalls = new ConcurrentHashMap<>();
 
         final Set<RaftPeerId> confirmed = ConcurrentHashMap.newKeySet();
@@ -69,9 +68,9 @@ final class LeadConfirmations {
     }
 
     /**
-     * Completes when a majority has confirmed after this call that this node leads. At once if it
-     * does not: a node that begins to lead after this call commits an entry before it gives a read
-     * index, and any other does not give one.
+     * Completes when a majority has confirmed this node's leadership after this call. Completes
+     * immediately if it is not the leader: a node elected after this call commits an entry before
+     * it serves a read index, and a follower serves none.
      */
     CompletableFuture<Void> confirm(RaftServer.Division division) {
         if (!division.getInfo().isLeader()) {
@@ -94,7 +93,7 @@ final class LeadConfirmations {
                                 new EngineException("no majority confirms that this node leads")));
     }
 
-    /** This also has the heartbeat sent. */
+    /** Also triggers the heartbeat. */
     private static long ask(Round round, LogAppender appender) {
         return round.firstCalls.computeIfAbsent(appender, LogAppender::getCallId);
     }
@@ -109,7 +108,7 @@ final class LeadConfirmations {
             return;
         }
         for (Round round : open) {
-            // One that was not there when the round began is asked now.
+            // An appender that started after the round began is asked now.
             long first = ask(round, appender);
             long call = reply.getServerReply().getCallId();
             if (reply.getTerm() == round.term

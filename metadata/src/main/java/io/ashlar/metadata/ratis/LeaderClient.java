@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Speaks to the leader from another node. Calls block a virtual thread each. A client that failed
- * is replaced, so that its connections' back-off and its idea of the voters go with it.
+ * Forwards requests to the leader. Calls block a virtual thread each. A client that failed is
+ * replaced, which resets its connections' backoff and its list of voters.
  */
 final class LeaderClient implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderClient.class);
@@ -55,7 +55,7 @@ final class LeaderClient implements AutoCloseable {
                     Thread.ofVirtual().name("metadata-forward-", 0).factory());
     private @Nullable RaftClient client;
 
-    /** Whom the client takes for the leader, as far as this node knew when it was made. */
+    /** The leader known when the client was created. */
     private @Nullable RaftPeerId leaderOfClient;
 
     private boolean isClosed;
@@ -66,7 +66,7 @@ final class LeaderClient implements AutoCloseable {
         this.division = division;
     }
 
-    /** What is asked of the leader. */
+    /** A request to the leader. */
     private interface Call {
         RaftClientReply on(RaftClient client) throws IOException;
     }
@@ -76,9 +76,9 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * Compares and sets the voters; those that lose their vote and do not leave go on following.
-     * The engine compares who follows as well, and a node may ask to follow at any time: then once
-     * more.
+     * Compares and sets the voters; a voter that loses its vote and is not leaving becomes a
+     * listener. Ratis also compares the listeners, which may change at any time, so the call is
+     * retried if they did.
      */
     CompletableFuture<Void> changeVoters(
             List<Voter> expected, List<Voter> voters, Set<NodeId> leaving, Duration timeout) {
@@ -120,7 +120,7 @@ final class LeaderClient implements AutoCloseable {
         return List.copyOf(division.getRaftConf().getCurrentPeers(RaftPeerRole.LISTENER));
     }
 
-    /** Asks the voters to take this node in as one that follows without a vote. */
+    /** Asks the voters to add this node as a listener. */
     CompletableFuture<Void> follow(List<Voter> voters, Voter self, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         threads.execute(() -> {
@@ -247,8 +247,8 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * This node may have heard of another leader: calls to the former one are given up, whose
-     * time-outs and retries would outlast the election by a second.
+     * If the leader has changed, aborts calls to the former one, whose timeouts and retries would
+     * outlast the election by a second.
      */
     void followLeader() {
         RaftPeerId leader = division.getInfo().getLeaderId();

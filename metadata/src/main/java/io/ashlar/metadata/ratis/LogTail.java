@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a torn tail of the log from damage, before Ratis reads it. A power cut may leave the last
- * record half written: it was never on stable storage, so nobody was told that it is, and it may
- * go. Ratis itself would refuse to start, on every node at once after a power cut of all.
+ * Distinguishes a torn tail of the log from corruption, before Ratis reads it. A power failure may
+ * leave the last record half written. That record was never durable and so never acknowledged, and
+ * can be dropped. Ratis itself would refuse to start, on every node at once after a cluster-wide
+ * power failure.
  *
- * <p>A record is cut off only if it is the last one of the open segment, nothing but zeros follow,
- * and a piece of it that a disk writes as a whole (a sector) is missing: still the zeros of
- * preallocation. Anything else is damage to what may have been acknowledged; then the node must
- * rejoin.
+ * <p>A record is truncated only if it is the last one of the open segment, only zeros follow, and
+ * one of its sectors still has the zeros of preallocation. Anything else is corruption of possibly
+ * acknowledged entries, and the node must rejoin.
  *
- * <p>A segment is {@code "RaftLog1"}, then records: length as a protobuf varint, as many bytes,
+ * <p>A segment is {@code "RaftLog1"}, then records: length as a protobuf varint, that many bytes,
  * CRC32C of both in 4 bytes; then zeros.
  */
 final class LogTail {
@@ -99,7 +99,10 @@ final class LogTail {
         }
     }
 
-    /** Why what lies between the good records and the zeros is no torn record, or null. */
+    /**
+     * Why the bytes between the valid records and the zeros are not a torn record; null if they
+     * are.
+     */
     private static @org.jspecify.annotations.Nullable String whyNotTorn(
             byte[] bytes, int start, int written) {
         long total = recordBytes(bytes, start);

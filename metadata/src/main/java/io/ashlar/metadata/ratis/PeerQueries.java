@@ -82,7 +82,7 @@ final class PeerQueries {
         }
     }
 
-    /** The logs that a node takes part in, of whatever cluster; none if it does not answer. */
+    /** The Raft groups that a node belongs to, of any cluster; empty if it does not respond. */
     List<UUID> logs(Voter peer) {
         try (RaftClient client = clientOf(peer)) {
             return client.getGroupManagementApi(Peers.id(peer.node())).list().getGroupIds().stream()

@@ -10,7 +10,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
-/** Our names of nodes, and Ratis's. */
+/** Converts between node ids and Ratis peers. */
 final class Peers {
     private static final String PREFIX = "node";
 
@@ -35,19 +35,19 @@ final class Peers {
     }
 
     /**
-     * What a peer's connections are named by, see {@link RaftAddresses}. An address alone, as
-     * earlier versions wrote it, might be another node's later.
+     * The name under which a peer's connections are resolved, see {@link RaftAddresses}. A bare
+     * address, as earlier versions wrote it, might later belong to another node.
      */
     private static String name(Voter voter) {
         return id(voter.node()) + "@" + voter.raftAddress();
     }
 
-    /** Where a peer of that name was when it came into the configuration. */
+    /** The address that a peer of that name had when it entered the configuration. */
     static String address(String name) {
         return name.substring(name.indexOf('@') + 1);
     }
 
-    /** A node that follows without a vote. */
+    /** A non-voting member. */
     static RaftPeer listener(Voter node) {
         return RaftPeer.newBuilder()
                 .setId(id(node.node()))

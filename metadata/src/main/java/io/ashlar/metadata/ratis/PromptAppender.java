@@ -17,23 +17,23 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Tells a follower at once what is committed, by a heartbeat. Ratis 3.3 tells it only together with
- * the next entry, and so writes one of its own after each commit. Every command cost a second fsync
- * on all nodes by that, and who had asked a follower waited for both (ADR 1).
+ * Sends a follower each new commit index immediately, in a heartbeat. Ratis 3.3 sends it only with
+ * the next entry, and so appends an entry of its own after each commit. That cost every command a
+ * second fsync on all nodes, and a request through a follower waited for both (ADR 1).
  *
- * <p>A follower applies no more than what it has on stable storage and the leader says is
- * committed, whatever brings the word. There is news for it in two cases, and each wakes this
- * appender: something is committed that it has confirmed already ({@link Appenders#onCommitted}),
- * or it confirms what the others have committed without it (its answer).
+ * <p>A follower applies only entries that are both durable there and committed, however it learns
+ * the commit index. Two events advance that bound, and each wakes this appender: an entry that the
+ * follower has acknowledged is committed ({@link Appenders#onCommitted}), or the follower
+ * acknowledges an entry that was committed without it.
  *
- * <p>Whoever reads waits for the answer to a request that left after the question. Ratis asks for
- * such a heartbeat by a flag, which is taken back when any request leaves, also one made before: so
- * a read right after a commit waited for the next regular heartbeat. Here its number is kept.
+ * <p>A read waits for the reply to a request sent after it. Ratis triggers that heartbeat with a
+ * flag, which any outgoing request clears, even one built earlier, so a read right after a commit
+ * waited for the next regular heartbeat. This class remembers the call id instead.
  */
 final class PromptAppender extends GrpcLogAppender {
     private final Appenders appenders;
 
-    /** The newest commit that the follower was told of. Used by the appender's own thread. */
+    /** The newest commit index sent to the follower. Used by the appender's own thread. */
     private long toldIndex = RaftLog.INVALID_LOG_INDEX;
 
     /** A read waits for the answer to a request with this number or a later one. */
@@ -60,7 +60,10 @@ final class PromptAppender extends GrpcLogAppender {
         return super.stopAsync();
     }
 
-    /** The leader's state, which is told of every answer; so is who waits for some. */
+    /**
+     * Wraps the leader's state, and also passes every reply to the pending leadership
+     * confirmations.
+     */
     private record ListenedTo(LeaderState state, Appenders appenders) implements LeaderState {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
@@ -124,12 +127,12 @@ final class PromptAppender extends GrpcLogAppender {
         return Math.min(getRaftLog().getLastCommittedIndex(), getFollower().getMatchIndex());
     }
 
-    /** A heartbeat beside entries that are on their way tells nothing; their answer comes here. */
+    /** While entries are in flight a heartbeat adds nothing; their reply wakes this appender. */
     private boolean hasNews() {
         return committedThere() > toldIndex && !hasPendingDataRequests();
     }
 
-    /** Only {@link LeadConfirmations} ask, each for the first answer that counts for it. */
+    /** Called only by {@link LeadConfirmations}, for the first call id whose reply counts. */
     @Override
     public long getCallId() {
         long next = super.getCallId();
@@ -152,8 +155,7 @@ final class PromptAppender extends GrpcLogAppender {
             throws RaftLogIOException {
         boolean hasNews = hasNews();
         if (hasNews) {
-            toldIndex =
-                    committedThere(); // once for each commit, or entries would never have a turn
+            toldIndex = committedThere(); // once per commit, or heartbeats would starve the entries
         }
         boolean isAwaited = awaitedCall.get() >= callId;
         return super.newAppendEntriesRequest(callId, heartbeat || hasNews || isAwaited);

@@ -12,12 +12,12 @@ import org.apache.ratis.thirdparty.io.grpc.internal.DnsNameResolverProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where peers can be reached now. Ratis connects to the address with which a peer came into the
- * log's configuration, for as long as its process lives, and takes a configuration that differs in
- * addresses alone for no change. So that address is a mere name here, which is looked up when a
- * connection is made; and when a peer has moved, its connections are made anew.
+ * Resolves peers to their current addresses. Ratis connects to the address with which a peer
+ * entered the configuration for the life of the process, and ignores a configuration change that
+ * only changes addresses. That address is therefore treated as a name, resolved on each connect;
+ * when a peer moves, its connections are reopened.
  *
- * <p>All channels of Ratis ask here, whoever opened them. Safe for use by any thread.
+ * <p>All of Ratis's channels use this resolver. Thread-safe.
  */
 final class RaftAddresses extends NameResolverProvider {
     private static final RaftAddresses ALL = new RaftAddresses();
@@ -36,22 +36,22 @@ final class RaftAddresses extends NameResolverProvider {
     private RaftAddresses() {}
 
     /**
-     * Has to be called before the first channel is opened: one that is older was resolved by DNS,
-     * and stays where it is as long as it lives.
+     * Must be called before the first channel is opened: an earlier channel was resolved by DNS and
+     * never follows a move.
      */
     static RaftAddresses all() {
         return ALL;
     }
 
-    /** A name that reaches this very address, whatever has moved. */
+    /** A target that always resolves to exactly this address. */
     static String exactly(String address) {
         return "dns:///" + address.replace("[", "%5B").replace("]", "%5D");
     }
 
     /**
-     * From now on the name stands for this address.
+     * Maps a name to an address.
      *
-     * @return whether it stood for another one
+     * @return whether that changed the mapping
      */
     boolean put(String name, String address) {
         String former = moved.put(name, address);
@@ -87,7 +87,7 @@ final class RaftAddresses extends NameResolverProvider {
         return new Resolver(target.getPath().substring(1), arguments);
     }
 
-    /** Of one channel; called in its order. */
+    /** The resolver of one channel; called in its synchronization context. */
     private final class Resolver extends NameResolver {
         private final String name;
         private final Args arguments;

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node's directory may be used, before Ratis sees it. Ratis formats what it does
- * not find, and a voter whose log was formatted votes again where it had voted: so nothing is
- * formatted unless the directory is empty and the operator said that the cluster is new, or the
- * node does not vote yet.
+ * Decides whether a node's directory may be used, before Ratis sees it. Ratis formats a missing
+ * log, and a voter with a formatted log could vote twice in a term, so nothing is formatted unless
+ * the directory is empty and the operator said that the cluster is new, or the node does not vote
+ * yet.
  *
  * <pre>
  * identity             whose directory it is, see IdentityCodec
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class RaftDirectory implements AutoCloseable {
-    /** What is to be done with the directory. */
+    /** How to use the directory. */
     enum Use {
         /** It is ours and has a log. */
         RECOVER,
         /** It is empty, and the node one of the first voters. */
         FORMAT_AS_VOTER,
-        /** It is empty, and the node waits until the voters take it in. */
+        /** It is empty, and the node waits for the voters to add it. */
         FORMAT_TO_JOIN
     }
 
@@ -74,13 +74,15 @@ final class RaftDirectory implements AutoCloseable {
         return group().resolve("current");
     }
 
-    /** Whether the host was started anew since the directory was used last. After {@link #open}. */
+    /**
+     * Whether the host has rebooted since the directory was last used. Valid after {@link #open}.
+     */
     boolean isFirstUseInThisBoot() {
         return isFirstUseInThisBoot;
     }
 
     /**
-     * Takes the directory for this process, and looks at what it holds.
+     * Locks the directory and inspects it.
      *
      * @throws EngineException if it must not be used; the message says what to do
      */
@@ -99,7 +101,7 @@ final class RaftDirectory implements AutoCloseable {
             if (identity.isInUse()) {
                 throw new EngineException(lost(config, "has lost its log"));
             }
-            // The first start was cut short before the node could take part.
+            // The first start was interrupted before the node joined.
         } else if (!list(raft()).isEmpty()) {
             throw new EngineException(
                     "metadata directory "
@@ -115,7 +117,7 @@ final class RaftDirectory implements AutoCloseable {
         return Use.FORMAT_AS_VOTER;
     }
 
-    /** Says durably whose directory it is, before anything else is put there. */
+    /** Durably records the directory's owner, before anything else is written there. */
     void claim(Use use) throws IOException {
         writeIdentity(use == Use.RECOVER);
     }
@@ -169,7 +171,7 @@ final class RaftDirectory implements AutoCloseable {
             }
             channel.close();
         } catch (OverlappingFileLockException e) {
-            // Held within this process. The channel stays open: closing it would give up that lock.
+            // Held within this process. The channel stays open: closing it would release that lock.
         }
         throw new EngineException(
                 "metadata directory "
@@ -177,7 +179,7 @@ final class RaftDirectory implements AutoCloseable {
                         + " is in use by another process; stop that one first");
     }
 
-    /** Lets others have the directory. */
+    /** Releases the lock. */
     @Override
     public void close() throws IOException {
         FileChannel channel = lock;

@@ -35,17 +35,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The consensus engine made of Apache Ratis. Entries are proposed in this process when it leads,
- * and sent to the leader otherwise. A read barrier is a linearizable read of this very node: Ratis
- * fetches the read index from the leader, whom a majority confirms ({@link LeadConfirmations}), and
- * waits until it is applied here.
+ * The consensus engine, built on Apache Ratis. The leader proposes entries locally; other nodes
+ * forward them. A read barrier is a linearizable read of this very node: Ratis fetches the read
+ * index from the leader, whom a majority confirms ({@link LeadConfirmations}), and waits until it
+ * is applied here.
  *
  * <p>Requests and their results pass through {@link RatisCalls}, so the state machine and callbacks
  * may call this engine from any thread.
  *
- * <p>Ratis may close itself and leave the process running; every way in which that was seen leads
- * to {@link Halt}, and a watchdog looks for others. When this node's vote comes or goes, Ratis is
- * begun anew in place ({@link RatisRun}).
+ * <p>Ratis may close itself and leave the process running; every known case leads to {@link Halt},
+ * and a watchdog detects others. When this node gains or loses its vote, Ratis is restarted
+ * in-process ({@link RatisRun}).
  */
 public final class RatisEngine implements ConsensusEngine {
     /** Longest record of the log: an entry and what Ratis adds. */
@@ -54,18 +54,18 @@ public final class RatisEngine implements ConsensusEngine {
     private static final Logger LOG = LoggerFactory.getLogger(RatisEngine.class);
     private static final long WATCHDOG_MILLIS = 500;
 
-    /** How often a follower looks whether its leader has fallen silent. */
+    /** How often a follower checks its leader's silence. */
     private static final long ELECTION_LOOK_MILLIS = 100;
 
-    /** How often a node that is unknown to the log asks to follow it. */
+    /** Retry interval of a new node's request to join. */
     private static final long JOIN_MILLIS = 2_000;
 
-    /** While it lasts the leader takes no commands. */
+    /** The leader accepts no commands during a transfer. */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
-    /** So many looks in a row before Ratis is begun anew in the part that it ought to play. */
+    /** Consecutive checks that must find Ratis in the wrong role before it is restarted. */
     private static final int MISCAST_LOOKS = 2;
 
     private final EngineConfig config;
@@ -129,7 +129,7 @@ public final class RatisEngine implements ConsensusEngine {
                         new Ends());
     }
 
-    /** Ratis tells on threads of its own; what is done about it is done by the watchdog. */
+    /** Ratis calls these on its own threads; the watchdog reacts. */
     private final class Ends implements RatisRun.Ends {
         @Override
         public void failed(String reason) {
@@ -158,7 +158,7 @@ public final class RatisEngine implements ConsensusEngine {
 
     /**
      * Starts the engine; the state machine has its newest snapshot when this returns, and the rest
-     * of the log soon after it has heard from a leader.
+     * of the log soon after it reaches a leader.
      *
      * @throws EngineException if it must not start, with what to do
      */
@@ -218,7 +218,7 @@ public final class RatisEngine implements ConsensusEngine {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** A schedule ends with its first exception; this one must not. */
+    /** An exception would cancel the schedule. */
     private void lookForLeader() {
         try {
             run.lookForLeader();
@@ -228,8 +228,9 @@ public final class RatisEngine implements ConsensusEngine {
     }
 
     /**
-     * Ratis syncs the file with its vote but not the directory that names it, so a power cut may
-     * take back the newest vote. After one, elections that it may have voted in are waited out.
+     * Ratis fsyncs its vote file but not the directory entry, so a power failure may undo the
+     * newest vote. After a reboot, this waits until any election in which the node may have voted
+     * is over.
      */
     private static void waitOutOlderElections(EngineConfig config) {
         try {
@@ -443,7 +444,7 @@ public final class RatisEngine implements ConsensusEngine {
         run.reconnect(Peers.id(node));
     }
 
-    /** Nobody sends the log to a node that is removed or cut off, so it has to ask. */
+    /** A removed or partitioned node receives no log entries, so it must query its peers. */
     private void onPeerInfo(GroupInfoReply info) {
         if (Statuses.hasLeader(info.getRoleInfoProto(), config.timing().electionMax())) {
             staleLog.report(info.getLogInfoProto().getCommitted().getIndex());
@@ -461,7 +462,7 @@ public final class RatisEngine implements ConsensusEngine {
                         + " data directories first");
     }
 
-    /** A schedule ends with its first exception, and Ratis has no role to tell while it starts. */
+    /** An exception would cancel the schedule, and Ratis has no role while it starts. */
     private void lookForOthers(RatisRun present) {
         try {
             whereabouts.onConfiguration(present.division().getRaftConf());
@@ -477,14 +478,14 @@ public final class RatisEngine implements ConsensusEngine {
     }
 
     /**
-     * Ratis closes a server that stands for election and has no vote. That is the case of one that
-     * follows, as its own log says, or whose vote was taken while it was away, as others say. It
-     * goes on without a vote; anything else is the end of the process.
+     * Ratis closes a server that starts an election without being a voter. That happens to a
+     * listener, according to its own log, and to a node that lost its vote while it was down,
+     * according to its peers. Both restart as listeners; any other cause halts the process.
      */
     private void afterClose(String reason) {
         RatisRun present = run;
         if (!present.isClosed()) {
-            return; // told of a former one
+            return; // the report concerns an earlier run
         }
         if (!join.isComplete()) {
             beginAnew(reason + ", and it has not joined yet");
@@ -517,12 +518,12 @@ public final class RatisEngine implements ConsensusEngine {
         }
     }
 
-    /** Ends Ratis and starts it again in this process; whoever waits for it asks again. */
+    /** Restarts Ratis in this process; pending callers retry. */
     private synchronized void beginAnew(String why) {
         if (halt.isExpected()) {
             return;
         }
-        LOG.info("{} begins its part in the log anew: {}", config.node(), why);
+        LOG.info("{} restarts its Raft engine: {}", config.node(), why);
         miscastLooks = 0;
         RatisRun former = run;
         former.close();
@@ -553,7 +554,7 @@ public final class RatisEngine implements ConsensusEngine {
         return cause.getClass().getSimpleName() + (message == null ? "" : ": " + message);
     }
 
-    /** Whom Ratis names as the leader. */
+    /** The leader known to Ratis. */
     static Optional<NodeId> leaderOf(RaftServer.Division division) {
         return Optional.ofNullable(division.getInfo().getLeaderId()).map(Peers::node);
     }

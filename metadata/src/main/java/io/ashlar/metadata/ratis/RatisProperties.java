@@ -13,15 +13,18 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** How Ratis is set up. Where a default is safe it is stated nevertheless, so that it stays. */
+/**
+ * Ratis's configuration. Safe defaults are stated explicitly too, so that an upgrade cannot change
+ * them.
+ */
 final class RatisProperties {
     private static final String SEGMENT_BYTES = "16MB";
     private static final String PREALLOCATED_BYTES = "4MB";
     private static final int SNAPSHOTS_KEPT = 3;
 
     /**
-     * How often the leader tries a follower that does not answer: delay and number of times. By
-     * default only every 5 s after a while, so that a node that returns is not heard for as long.
+     * Retry policy for an unresponsive follower: delays and counts. The default backs off to 5 s,
+     * which delays a returning node by as much.
      */
     private static final String RETRY_FOLLOWER = "10ms,10, 300ms,1000000000";
 
@@ -36,7 +39,7 @@ final class RatisProperties {
         snapshots(properties, config.timing());
         reads(properties, config.timing());
         network(properties, config);
-        // What must hold whatever a system property or a later version says.
+        // Must hold regardless of system properties and future defaults.
         Check.argument(
                 !RaftServerConfigKeys.Log.unsafeFlushEnabled(properties)
                         && !RaftServerConfigKeys.Log.asyncFlushEnabled(properties),
@@ -45,8 +48,8 @@ final class RatisProperties {
     }
 
     /**
-     * Ratis keeps directories as text, in which a comma ends a name, and a variable or a blank at
-     * an end is none of it.
+     * Bypasses Ratis's parsing of directory names, which splits at commas, expands variables and
+     * trims blanks.
      */
     private static final class Properties extends RaftProperties {
         private final List<File> raft;
@@ -76,7 +79,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Log.setUseMemory(properties, false);
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // PromptAppender tells followers what is committed, without an entry and its fsync.
+        // PromptAppender sends the commit index without an entry and its fsync.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // Composed appends confirm entries that were not written, see AppendGuard.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
@@ -101,8 +104,8 @@ final class RatisProperties {
     }
 
     /**
-     * By read index: a lease of the leader would trade safety for latency. That a majority stands
-     * by the leader is found out by LeadConfirmations, not by Ratis.
+     * Reads use a read index: a leader lease would trade safety for latency. LeadConfirmations, not
+     * Ratis, confirms the leadership with a majority.
      */
     private static void reads(RaftProperties properties, EngineConfig.Timing timing) {
         RaftServerConfigKeys.Read.setOption(
@@ -133,7 +136,7 @@ final class RatisProperties {
                 duration.toMillis(), java.util.concurrent.TimeUnit.MILLISECONDS);
     }
 
-    /** A {@code host:port}; an IPv6 host stands in brackets. */
+    /** A {@code host:port}; an IPv6 host is in brackets. */
     record Address(String host, int port) {
         static Address parse(String text) {
             int colon = text.lastIndexOf(':');

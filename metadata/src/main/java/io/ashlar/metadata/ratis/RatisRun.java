@@ -32,11 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ratis in this process from one start to its end. An engine has one at a time, and begins another
- * when this node's part in the log is another than the one that Ratis plays: Ratis 3.3 reads from
- * the configuration whether a server votes only when it starts. One that joins without a vote is a
- * follower to itself, stands for election when it hears of no leader, and closes itself when it is
- * told that it must not.
+ * One run of Ratis in this process, from start to close. An engine has one at a time, and starts
+ * another when this node's role in the configuration changes, because Ratis 3.3 reads whether a
+ * server votes only at startup. A server that joins as a listener still considers itself a
+ * follower, starts an election when it has no leader, and closes itself when that is rejected.
  */
 final class RatisRun implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RatisRun.class);
@@ -51,9 +50,9 @@ final class RatisRun implements AutoCloseable {
     private final EarlyElection election;
     private volatile long pausedAtConfiguration = -1;
 
-    /** What is told when Ratis ends by itself. */
+    /** Callbacks for when Ratis stops by itself. */
     interface Ends {
-        /** It cannot go on: an entry, a snapshot or the log is at fault. */
+        /** An entry, a snapshot or the log has caused an unrecoverable error. */
         void failed(String reason);
 
         /** It has closed itself. */
@@ -79,14 +78,14 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts Ratis.
      *
      * @param applied log index up to which the state machine has applied in this process, -1 if
      *     nothing
      * @param addresses the Raft address of a node, for peers that ask
      * @param staleLog gets the commit indexes that leaders send
      * @param beforeStart called when the log has been opened, before this node takes part
-     * @param ends told nothing once {@link #close} has been called
+     * @param ends not called once {@link #close} has been called
      */
     static RatisRun start(
             EngineConfig config,
@@ -210,12 +209,12 @@ final class RatisRun implements AutoCloseable {
         return division.getRaftConf().getPeer(self(), RaftPeerRole.FOLLOWER) != null;
     }
 
-    /** Whether the newest configuration in this node's log has it follow without a vote. */
+    /** Whether the newest configuration in this node's log lists it as a listener. */
     boolean isListener() {
         return !isVoter() && division.getRaftConf().getPeer(self(), RaftPeerRole.LISTENER) != null;
     }
 
-    /** Whether Ratis plays another part than the committed configuration gives to this node. */
+    /** Whether Ratis runs in another role than the committed configuration gives this node. */
     boolean isMiscast() {
         RaftConfiguration conf = division.getRaftConf();
         if (!conf.getPreviousPeers().isEmpty()
@@ -231,8 +230,8 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Stands for no election until it hears of another configuration: a leader has taken its vote
-     * away, which its own log does not say yet.
+     * Suppresses elections until a newer configuration arrives: a leader has removed this node's
+     * vote, which its own log does not show yet.
      */
     void pauseElections() throws IOException {
         pausedAtConfiguration = division.getRaftConf().getLogEntryIndex();
@@ -242,8 +241,8 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Has the leader hand over. If this is the leader, it asks itself without a connection, as it
-     * may be one that nobody can reach.
+     * Transfers leadership. The leader calls itself directly, since it may be unreachable over the
+     * network.
      */
     CompletableFuture<Void> transferLeadership(RaftPeerId to, Duration timeout) throws IOException {
         return division.getInfo().isLeaderReady()
@@ -253,8 +252,8 @@ final class RatisRun implements AutoCloseable {
     }
 
     /**
-     * Gives up the lead if another voter can take it. Unlike a transfer, this also works for a
-     * leader that has not applied the first entry of its term.
+     * Steps down if there is another voter. Unlike a transfer, this also works for a leader that
+     * has not applied the first entry of its term.
      */
     void stepDown(Duration timeout) {
         if (division.getInfo().isLeader() && division.getRaftConf().getCurrentPeers().size() > 1) {
@@ -327,7 +326,7 @@ final class RatisRun implements AutoCloseable {
                 });
     }
 
-    /** Turns to another leader if there is one, and stands for election if it is time. */
+    /** Switches to a new leader if there is one, and starts an early election if it is due. */
     void lookForLeader() {
         leaders.followLeader();
         if (pausedAtConfiguration < 0 && !isClosed() && isVoter()) {
@@ -356,7 +355,7 @@ final class RatisRun implements AutoCloseable {
         return division.getMemberId().getGroupId();
     }
 
-    /** Ends it; the state machine gets no calls after this has returned. */
+    /** Stops Ratis; the state machine gets no calls after this returns. */
     @Override
     public void close() {
         isOver.set(true);

@@ -52,16 +52,16 @@ final class RatisStateMachine extends BaseStateMachine {
     private final ReceivedSnapshots.Disk disk;
     private @Nullable ReceivedSnapshots received;
 
-    /** Up to where our state machine has applied. It may be ahead of what Ratis knows. */
+    /** The last index applied to our state machine, which may be ahead of Ratis's. */
     private volatile long applied;
 
     /**
-     * @param applied up to where a former run in this process has applied: it is not applied again,
-     *     so that nobody sees the state go back; -1 if there was none
-     * @param addresses the Raft address of a node, for peers that ask
-     * @param committed told whenever something more is committed, before it is applied
-     * @param failed told when an entry, a snapshot or the log is at fault
-     * @param closed told when Ratis stops this state machine for another reason
+     * @param applied the last index that an earlier run in this process applied, or -1; those
+     *     entries are skipped so that the state never goes back
+     * @param addresses the Raft address of a node, for peers' queries
+     * @param committed called whenever the commit index advances, before entries are applied
+     * @param failed called when an entry, a snapshot or the log causes an error
+     * @param closed called when Ratis stops this state machine for another reason
      */
     RatisStateMachine(
             ReplicatedStateMachine machine,
@@ -109,8 +109,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Called when a snapshot has come from the leader, before it takes the place of the former ones
-     * and of the log. Without this change of state the first one closes the division.
+     * Called when a snapshot has arrived from the leader, before it replaces the earlier snapshots
+     * and the log. Without this state transition the first one closes the division.
      */
     @Override
     public void pause() {
@@ -171,7 +171,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return mayHaveSnapshot ? storage.getLatestSnapshot() : null;
     }
 
-    /** At the leader: keeps out of the log what would stop every node when it is applied. */
+    /** On the leader: rejects an entry that would halt every node when it is applied. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         TransactionContext context = super.startTransaction(request);
@@ -202,7 +202,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** Of entries that are the engine's own: who votes, and that somebody leads. */
+    /** Called for Ratis's own entries: configurations and the first entry of a term. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         committed.run();
@@ -217,8 +217,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * The file is complete and on stable storage before it has its name, and it has its checksum
-     * beside it before the log is purged.
+     * The file is fsynced before it is renamed into place, and its checksum file is written before
+     * the log is purged.
      */
     @Override
     public long takeSnapshot() throws IOException {
@@ -228,7 +228,8 @@ final class RatisStateMachine extends BaseStateMachine {
         }
         SingleFileSnapshotInfo newest = storage.getLatestSnapshot();
         if (last.getIndex() < applied) {
-            // Our state is of a former run and of a later index: saved, it would be misnamed.
+            // The state is from an earlier run and ahead of Ratis, so the snapshot would get a
+            // wrong index.
             return newest == null ? RaftLog.INVALID_LOG_INDEX : newest.getIndex();
         }
         if (newest != null && newest.getIndex() >= last.getIndex()) {
@@ -261,7 +262,7 @@ final class RatisStateMachine extends BaseStateMachine {
         failed.accept("the metadata log cannot be written: " + cause);
     }
 
-    /** Also how a division ends that caught an exception; it tells nobody else. */
+    /** Also the only signal from a division that ends with an exception. */
     @Override
     public void close() {
         closed.accept("the consensus engine closed the state machine");

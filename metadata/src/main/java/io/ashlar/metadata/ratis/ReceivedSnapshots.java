@@ -12,24 +12,24 @@ import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
- * Keeps a snapshot that came from the leader until it is on stable storage in its place. Ratis 3.3
- * writes it to a temporary directory without a sync, puts that in the place of the directory with
- * all snapshots, and deletes the former one and the log that the snapshot covers. A power cut soon
- * after would leave a node that has neither.
+ * Protects a snapshot received from the leader until it is durable in its final place. Ratis 3.3
+ * writes it to a temporary directory without an fsync, renames that over the snapshot directory,
+ * and deletes the old snapshots and the log that it covers. A power failure soon after would leave
+ * the node with neither.
  *
- * <p>So before that the files are synced, and get second names in a directory of ours. These go
- * when the first ones are durable. A start looks for them before Ratis does.
+ * <p>So the files are first fsynced and hard-linked into a directory of ours. The links are removed
+ * once the final names are durable. At startup, leftover links are restored before Ratis runs.
  *
  * <pre>
  * tmp/snapshot-&lt;request&gt;/       what is being received
- * received/snapshot-&lt;request&gt;/  second names
+ * received/snapshot-&lt;request&gt;/  hard links to the same files
  * sm/                           all snapshots
  * </pre>
  */
 final class ReceivedSnapshots {
     private static final String RECEIVED = "snapshot-*";
 
-    /** Makes durable what was written. */
+    /** Fsyncs a file or directory. */
     interface Disk {
         Disk REAL =
                 path -> {
@@ -59,7 +59,7 @@ final class ReceivedSnapshots {
         this.disk = disk;
     }
 
-    /** Before Ratis replaces what is there: makes what was received durable. */
+    /** Fsyncs and hard-links the received files, before Ratis replaces the old snapshots. */
     void keep() throws IOException {
         for (Path request : list(temporary, RECEIVED)) {
             List<Path> files = complete(request);
@@ -74,7 +74,7 @@ final class ReceivedSnapshots {
     }
 
     /**
-     * After Ratis has replaced what was there: makes that durable, and forgets the second names.
+     * Fsyncs the replacement and removes the hard links, after Ratis has installed the snapshot.
      */
     void settle() throws IOException {
         disk.sync(snapshots);
@@ -87,7 +87,7 @@ final class ReceivedSnapshots {
         }
     }
 
-    /** At a start: puts what was cut short in its place. */
+    /** At startup: completes an interrupted installation. */
     void restore() throws IOException {
         List<Path> requests = list(received, RECEIVED);
         if (requests.isEmpty()) {
@@ -111,7 +111,10 @@ final class ReceivedSnapshots {
         disk.sync(directory);
     }
 
-    /** Files that have their checksum beside them, which Ratis writes last, with these. */
+    /**
+     * The files whose checksum file exists, which Ratis writes last, together with those checksum
+     * files.
+     */
     private static List<Path> complete(Path directory) throws IOException {
         List<Path> files = new ArrayList<>();
         for (Path checksum : list(directory, "*" + MD5FileUtil.MD5_SUFFIX)) {

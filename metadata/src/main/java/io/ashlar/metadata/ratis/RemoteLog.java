@@ -35,7 +35,7 @@ public final class RemoteLog {
         this.queries = new PeerQueries(config, properties);
     }
 
-    /** The ids of the logs that each of these nodes takes part in, if it answers. */
+    /** The Raft groups of each of these nodes that responds. */
     public Map<Voter, List<UUID>> logsOf(Collection<Voter> peers) {
         Map<Voter, CompletableFuture<List<UUID>>> calls = new LinkedHashMap<>();
         for (Voter peer : peers) {
@@ -93,7 +93,7 @@ public final class RemoteLog {
      * this returns.
      *
      * @return the voters that remain, the leader first
-     * @throws IOException if it may not be; it can be tried again
+     * @throws IOException if the outcome is unknown; it can be retried
      * @throws io.ashlar.metadata.engine.EngineException if this node runs elsewhere
      */
     public List<Voter> withdraw(Voter leader) throws IOException {

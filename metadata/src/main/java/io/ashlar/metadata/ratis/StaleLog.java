@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.conf.Parameters;
 
 /**
- * Detects that the cluster commits entries while this node's commit index stands still.
+ * Detects that the cluster commits entries while this node's commit index does not advance.
  *
  * <p>It needs repeated reports from a working leader or its followers. So an idle cluster is not
  * stale, and neither is one without a quorum, where no other node could take over this node's

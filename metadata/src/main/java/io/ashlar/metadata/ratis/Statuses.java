@@ -18,9 +18,9 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
-/** Reads off Ratis where it stands. */
+/** Derives the engine's status from Ratis. */
 final class Statuses {
-    /** Of the longest election timeout: after so many without a word, touch is lost. */
+    /** Contact is lost after this many maximum election timeouts without a message. */
     private static final int TIMEOUTS_IN_TOUCH = 2;
 
     private Statuses() {}
@@ -41,7 +41,7 @@ final class Statuses {
                 !isStale && isInTouch(division, silenceMillisMax(electionMax)));
     }
 
-    /** Whether another node leads, or has heard from its leader lately. */
+    /** Whether another node is the leader, or has recent contact with one. */
     static boolean hasLeader(RoleInfoProto role, Duration electionMax) {
         ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
         return role.hasLeaderInfo()
@@ -99,7 +99,7 @@ final class Statuses {
                         <= silenceMillisMax;
     }
 
-    /** Of a leader: itself, and who has answered it lately, with a vote or without. */
+    /** On the leader: itself, and the voters and listeners that have replied recently. */
     private static Set<NodeId> heard(
             RaftServer.Division division, RoleInfoProto role, long silenceMillisMax) {
         TreeSet<NodeId> heard = new TreeSet<>();
@@ -114,7 +114,7 @@ final class Statuses {
 
     static boolean isFollowing(RaftServer.Division division, Duration electionMax, NodeId node) {
         RoleInfoProto role = division.getInfo().getRoleInfoProto();
-        // Who hears no majority, or has stood still itself, can tell nothing of others.
+        // A leader that has no majority, or was paused itself, cannot judge its followers.
         long silenceMillisMax = silenceMillisMax(electionMax);
         return !role.hasLeaderInfo()
                 || heard(division, role, silenceMillisMax).contains(node)

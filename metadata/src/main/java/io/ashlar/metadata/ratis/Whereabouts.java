@@ -22,20 +22,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows where the other nodes listen, and finds those that have moved to another address.
+ * Tracks the Raft addresses of the other nodes, and finds those that have moved.
  *
- * <p>Usually a node that has moved registers its new address: it can reach the others. Where many
- * have moved at once nobody can register anything. So while this node hears of no leader it also
- * looks where its configuration says, and believes only who names itself there: an address that was
- * one node's may be another's now. Safe for use by any thread.
+ * <p>A node that has moved can usually reach the others and registers its new address. If many have
+ * moved at once, no registration can be committed. So while this node has no leader, it also probes
+ * the addresses in its configuration file, and accepts one only if the expected node identifies
+ * itself there, since an address may have been reassigned. Thread-safe.
  */
 final class Whereabouts {
     private static final Logger LOG = LoggerFactory.getLogger(Whereabouts.class);
 
-    /** Of the times at which this node hears of no leader, how many pass between two searches. */
+    /** Checks without a leader between two searches. */
     private static final int LOOKS_PER_SEARCH = 4;
 
-    /** Searches in vain before somebody is told. */
+    /** Failed searches before a warning is logged. */
     private static final int SEARCHES_IN_SILENCE = 5;
 
     private final EngineConfig config;
@@ -51,7 +51,7 @@ final class Whereabouts {
     /** From the log's newest configuration. */
     private final Map<NodeId, String> configured = new ConcurrentHashMap<>();
 
-    /** Where nodes have named themselves, since they registered last. */
+    /** Addresses at which nodes have identified themselves since they last registered. */
     private final Map<NodeId, String> found = new ConcurrentHashMap<>();
 
     private final AtomicBoolean isSearching = new AtomicBoolean();
@@ -62,7 +62,7 @@ final class Whereabouts {
     private volatile int searches;
 
     /**
-     * @param onMoved told of a node that is elsewhere now: connections to where it was are to end
+     * @param onMoved called for a node that has moved, so that its old connections are closed
      * @param onAnswer gets the status of each node that a search finds
      */
     Whereabouts(
@@ -82,7 +82,7 @@ final class Whereabouts {
                 .or(() -> Optional.ofNullable(configured.get(node)));
     }
 
-    /** What the newest state says. */
+    /** Sets the addresses from the newest control state. */
     void onRegistered(Map<NodeId, String> addresses) {
         addresses.forEach((node, address) -> {
             if (!address.equals(registered.put(node, address))) {
@@ -92,7 +92,7 @@ final class Whereabouts {
         });
     }
 
-    /** Takes note of who is in the log's configuration. */
+    /** Records the members of the Raft configuration. */
     void onConfiguration(RaftConfiguration conf) {
         Peers.members(conf)
                 .forEach(peer -> {
@@ -105,7 +105,7 @@ final class Whereabouts {
                 });
     }
 
-    /** Has the node's connections lead where it is. */
+    /** Points the node's connections at its current address. */
     private void point(NodeId node) {
         String address = found.getOrDefault(node, registered.get(node));
         if (address != null) {
@@ -119,13 +119,13 @@ final class Whereabouts {
         }
     }
 
-    /** This node hears of a leader. */
+    /** This node has contact with a leader. */
     void onInTouch() {
         looks = 0;
         searches = 0;
     }
 
-    /** It hears of none: looks for the others now and then, on a thread of its own. */
+    /** This node has no leader: periodically searches for the others, on a separate thread. */
     void onOutOfTouch(RaftConfiguration conf) {
         if (++looks % LOOKS_PER_SEARCH != 0 || !isSearching.compareAndSet(false, true)) {
             return;

@@ -1,5 +1,5 @@
 /**
- * The consensus engine made of Apache Ratis (docs/adr/0001). Nothing of Ratis leaves this package.
+ * The consensus engine, built on Apache Ratis (docs/adr/0001). No Ratis type leaves this package.
  */
 @NullMarked
 package io.ashlar.metadata.ratis;

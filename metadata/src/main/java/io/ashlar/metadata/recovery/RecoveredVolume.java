@@ -32,7 +32,7 @@ record RecoveredVolume(VolumeRecord volume, Set<Hold> holds) {
     /** Layer numbers that are skipped: nodes that were not surveyed may have used them. */
     static final long LAYER_GAP = 1 << 20;
 
-    /** Of the unknown layers, so many get a snapshot. */
+    /** Maximum number of unknown layers that get a snapshot. */
     private static final int SNAPSHOTS_MAX = 16;
 
     private static final int LOGICAL_BLOCK_BYTES = 512;

@@ -339,7 +339,7 @@ public final class RecoveryPlan {
         return state;
     }
 
-    /** Whether the cluster went on, or may have, after the state was saved. */
+    /** Whether the cluster ran, or may have run, after the state was saved. */
     public boolean isOutdated() {
         return isOutdated;
     }

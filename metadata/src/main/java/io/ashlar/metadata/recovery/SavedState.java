@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /**
  * The state that a recovery starts from.
  *
- * @param origin where it was found, for people
- * @param mayBeOld whether its origin alone suggests that the nodes went on after it
+ * @param origin where it was found, for display
+ * @param mayBeOld whether its origin alone suggests that the nodes kept running after it
  */
 public record SavedState(StateBackup backup, String origin, boolean mayBeOld) {
     public ControlState state() {

@@ -47,7 +47,7 @@ final class VolumeChunks {
         return lastChunks.navigableKeySet();
     }
 
-    /** How many chunks a volume needs to show all of the layers from this one on. */
+    /** How many chunks a volume needs to cover all of the layers from this one on. */
     long chunkCount(long fromLayer) {
         return lastChunks.tailMap(fromLayer).values().stream()
                 .mapToLong(last -> last + 1)

@@ -17,14 +17,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's copy of the replicated state: log entries in, outcomes out, snapshots both ways. The
+ * One node's replica of the control state: applies log entries, and saves and loads snapshots. The
  * same entries make the same snapshot, byte for byte. Owned by the thread that applies.
  */
 public final class ControlReplica {
     private ControlState state = ControlState.initial();
     private Sessions sessions = new Sessions();
 
-    /** What became of one command of an entry; Unknown if it came too late to be applied. */
+    /** The outcome of one command of an entry; Unknown if it arrived too late to be applied. */
     public record Done(UUID client, long sequence, Outcome outcome) {}
 
     public ControlState state() {
@@ -35,7 +35,7 @@ public final class ControlReplica {
      * Applies one entry of the log.
      *
      * @throws WireFormatException if this build cannot read it, or does not support the format
-     *     version that it activates; the node must not go on
+     *     version that it activates; the node must halt
      */
     public List<Done> apply(long index, ByteBuf entry) {
         List<Envelope> envelopes = EntryCodec.read(entry);
@@ -62,7 +62,7 @@ public final class ControlReplica {
         return sessions.outcomeOf(client, sequence);
     }
 
-    /** All of it, as {@link #load} takes it. */
+    /** Serializes the whole state, for {@link #load}. */
     public byte[] save() {
         ByteBuf out = Unpooled.buffer(4096);
         SnapshotCodec.write(out, new Snapshot(state, sessions.image()));
@@ -72,9 +72,8 @@ public final class ControlReplica {
     }
 
     /**
-     * Replaces all of it.
-     *
-     * @throws WireFormatException if it is no snapshot; nothing has changed then
+     * Replaces the whole state. @throws WireFormatException if the snapshot is invalid; nothing has
+     * changed then
      */
     public void load(byte[] snapshot) {
         Snapshot loaded = SnapshotCodec.read(Unpooled.wrappedBuffer(snapshot));

@@ -11,17 +11,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what was applied for whom, so that a command that reaches the log twice is applied
- * once. Part of the replicated state: every node remembers and forgets the same at the same log
- * index. The engine's own cache of replies is no substitute, since it is neither in snapshots nor
- * for ever.
+ * Client sessions, which ensure that a command that reaches the log twice is applied once. They are
+ * part of the replicated state, so every node expires the same session at the same log index. The
+ * engine's own reply cache is no substitute, since it is neither in snapshots nor permanent.
  *
- * <p>A forgotten session cannot let a late repeat through: the repeat names the index of its
+ * <p>An expired session cannot let a late retry through: the retry carries the index of its
  * client's view from before it was first applied, which is below {@code forgottenIndex}. Owned by
  * the thread that applies.
  */
 final class Sessions {
-    /** A session that was not used for so many log entries is forgotten. */
+    /** A session expires after this many log entries without use. */
     static final long IDLE_ENTRIES_MAX = 1_000_000;
 
     private final TreeMap<UUID, Session> sessions = new TreeMap<>();

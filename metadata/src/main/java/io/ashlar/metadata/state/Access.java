@@ -9,7 +9,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Who may use a secure cluster. Keys are SHA-256 fingerprints of public keys, in hexadecimal.
+ * The API tokens and node keys of a secure cluster. Keys are SHA-256 fingerprints of public keys,
+ * in hexadecimal.
  *
  * @param tokens of the API, by name
  * @param nodeKeys the key with which each node joined

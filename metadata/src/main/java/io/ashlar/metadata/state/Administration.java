@@ -9,11 +9,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What was changed by the administration interface. Immutable and bounded: the oldest go first, on
- * every node at the same log index.
+ * The state of the administration API. Immutable and bounded: the oldest entries are dropped first,
+ * on every node at the same log index.
  *
  * @param audit the newest entries of the audit log, in order
- * @param requests those with a key, by it
+ * @param requests completed requests, by idempotency key
  * @param mutes of health conditions, some of which may have expired
  * @param voters how many nodes should vote in Raft, or {@link #VOTERS_AUTO}
  */

@@ -4,7 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.AdminRequest;
 
 /**
- * Somebody has changed something by the administration interface; see {@link AdminRequest}.
+ * A change made through the administration API; see {@link AdminRequest}.
  *
  * @param index log index of the change
  * @param token the name of the API token; empty if the API was open

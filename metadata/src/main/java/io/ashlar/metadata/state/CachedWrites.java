@@ -8,18 +8,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may lead a group again when all its processes were gone, if its members may have acknowledged
- * what was only in their caches (docs/protocol.md, "Restart"; ADR 19). A host that has started anew
- * since may have lost the end of its log. One that has not has everything: nothing was acknowledged
- * without it.
+ * Decides which node may become primary after all of a group's processes have died, if its members
+ * may have acknowledged writes that were only in the page cache (docs/protocol.md, "Restart"; ADR
+ * 19). A host that has rebooted since may have lost the tail of its log. One that has not has every
+ * write, since none was acknowledged without it.
  */
 public final class CachedWrites {
-    /** Members whose caches are gone; what is promised bears one. */
+    /** Members that must have lost their cache; the durability guarantee tolerates one. */
     private static final int LOST_MIN = 2;
 
     private CachedWrites() {}
 
-    /** Whether a pool has volumes that acknowledge what is only cached. */
+    /** Whether a pool has volumes with replicated durability. */
     public static boolean mayBeIn(ControlState state, int pool) {
         for (VolumeRecord volume : state.volumes().values()) {
             if (volume.pool() == pool && volume.traits().durability() == Durability.REPLICATED) {
@@ -30,9 +30,9 @@ public final class CachedWrites {
     }
 
     /**
-     * Why a node that was a member of the last configuration must not lead with what it has; null
-     * if it may. One alone had everything on stable storage. Otherwise one that has lost its cache
-     * leads only if another one has too, so that more is gone than is promised to be survived.
+     * Why a member of the last configuration must not become primary; null if it may. A sole member
+     * had everything on stable storage. Otherwise a node that has lost its cache may do so only if
+     * another has too, which exceeds the guarantee.
      */
     public static @Nullable String whyNotLead(ControlState state, PgConfig group, NodeId node) {
         Member member = group.members().get(node);
@@ -58,7 +58,7 @@ public final class CachedWrites {
                 + ", or wait until they count as gone ('ashlar cluster show')";
     }
 
-    /** Of those that have come back: who may be a member at once beside the one that leads. */
+    /** The returned members that may join the new primary immediately. */
     public static TreeMap<NodeId, Member> beside(
             ControlState state, PgConfig group, NodeId leader, SortedMap<NodeId, Member> returned) {
         TreeMap<NodeId, Member> members = new TreeMap<>(returned);

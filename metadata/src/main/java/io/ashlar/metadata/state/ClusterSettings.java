@@ -5,19 +5,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator may change of a cluster while it runs. A part of the control state, so every
- * node goes by the same.
+ * Cluster settings that an operator can change at run time. They are part of the control state, so
+ * all nodes use the same.
  *
- * @param away how long a node must have been silent until its replicas are made anew elsewhere;
- *     whole milliseconds
- * @param movesPerNodeMax most groups that one node learns, or teaches, at a time by the control
- *     loop's doing
- * @param rebalances whether data is evened out by itself; else when an operator asks
- * @param copyBytesPerSecondMin how fast each node may copy to learners however busy hosts keep it
- * @param copyBytesPerSecondMax how fast it may do so while hosts are idle
- * @param explicitAlua whether hosts may move volumes, too (SET TARGET PORT GROUPS); the cluster
- *     does in any case
- * @param trash how long deleted volumes can be restored; whole milliseconds, zero for not at all
+ * @param away how long a node must be unreachable before its replicas are rebuilt elsewhere; whole
+ *     milliseconds
+ * @param movesPerNodeMax maximum concurrent catch-ups per node, as source or learner, that the
+ *     control loop starts
+ * @param rebalances whether data is rebalanced automatically, or only on request
+ * @param copyBytesPerSecondMin catch-up rate that each node keeps up under any host load
+ * @param copyBytesPerSecondMax catch-up rate while hosts are idle
+ * @param explicitAlua whether hosts may move volumes too (SET TARGET PORT GROUPS); the cluster
+ *     always may
+ * @param trash how long deleted volumes can be restored; whole milliseconds, zero disables the
+ *     trash
  */
 public record ClusterSettings(
         Duration away,
@@ -31,7 +32,7 @@ public record ClusterSettings(
     public static final Duration AWAY_MAX = Duration.ofDays(365);
     public static final Duration TRASH_MAX = Duration.ofDays(365);
 
-    /** Holds where no command says otherwise, as all of {@link #VERSION_1}. */
+    /** Applies until a command changes it, like all of {@link #VERSION_1}. */
     public static final Duration TRASH_VERSION_1 = Duration.ofDays(7);
 
     public static final int MOVES_PER_NODE_MAX = 1024;
@@ -39,13 +40,13 @@ public record ClusterSettings(
     public static final long COPY_BYTES_PER_SECOND_MOST = 64L << 30;
 
     /**
-     * What holds until a command says otherwise. A part of what a log means, so these figures stay
-     * as they are for ever: nodes of all versions replay a log to the same state.
+     * The settings before any command changes them. These values are part of the log's meaning and
+     * must never change, so that nodes of all versions replay a log to the same state.
      */
     public static final ClusterSettings VERSION_1 =
             new ClusterSettings(Duration.ofMinutes(10), 8, true, 2 << 20, 4L << 30);
 
-    /** What a cluster is founded with, by a command; another version may choose otherwise. */
+    /** The settings that a command gives a new cluster; they may differ between releases. */
     public static final ClusterSettings DEFAULT = VERSION_1;
 
     /** With implicit ALUA only, and a week in the trash. */
@@ -72,7 +73,6 @@ public record ClusterSettings(
                 trash.getNano() % 1_000_000 == 0, "trash %s, whole milliseconds are needed", trash);
     }
 
-    /** The same, with or without explicit ALUA. */
     public ClusterSettings withExplicitAlua(boolean isExplicit) {
         return new ClusterSettings(
                 away,
@@ -84,7 +84,6 @@ public record ClusterSettings(
                 trash);
     }
 
-    /** The same with another time until a silent node counts as gone. */
     public ClusterSettings withAway(Duration time) {
         return new ClusterSettings(
                 time,
@@ -96,7 +95,6 @@ public record ClusterSettings(
                 trash);
     }
 
-    /** The same with another time in the trash. */
     public ClusterSettings withTrash(Duration time) {
         return new ClusterSettings(
                 away,
@@ -108,7 +106,7 @@ public record ClusterSettings(
                 time);
     }
 
-    /** What is wrong with them and what to do, or null. */
+    /** The problem and its remedy if the settings are invalid; otherwise null. */
     public @Nullable String problem() {
         if (away.compareTo(AWAY_MIN) < 0 || away.compareTo(AWAY_MAX) > 0) {
             return "away of "

@@ -8,7 +8,7 @@ public enum Compression {
     NONE,
     LZ4;
 
-    /** As people write it. */
+    /** The name in the API and the CLI. */
     public String text() {
         return name().toLowerCase(Locale.ROOT);
     }

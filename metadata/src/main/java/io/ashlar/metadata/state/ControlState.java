@@ -21,25 +21,22 @@ import java.util.UUID;
  *
  * @param index log index of the last command that is in it, 0 before the first
  * @param clusterId set by the first command, zero before
- * @param nextVolumeId ids below it were given away, and are never given again
- * @param nextPoolId ids of pools below it were given away, and are never given again: nodes may
- *     still have something of the groups
+ * @param nextVolumeId lower ids are never reused @param nextPoolId lower ids are never reused,
+ *     since nodes may still have replicas of a deleted pool
  * @param nodes by id
  * @param pools by id
  * @param placementGroups by id
  * @param volumes by id
- * @param hosts those that were made known, by initiator name
- * @param nqns names by which they connect with NVMe, each with the host that has it
+ * @param hosts by initiator name @param nqns maps each additional NQN to its host
  * @param mappings by host, then LUN: its own, and those of its host groups
  * @param hostGroups by name; {@code mappings} holds for each of their hosts what they map
  * @param qos limits of volumes and pools
  * @param schedules of snapshots, by name
- * @param settings what an operator may change at run time
- * @param jobs work that takes long
- * @param administration what was changed by the administration interface
+ * @param settings the run-time settings @param jobs open and recent jobs @param administration the
+ *     audit log, idempotency keys, mutes and number of voters
  * @param versions the active format version, and the builds of the nodes
  * @param recovery the last one from a lost majority
- * @param imports volumes that are being made from streams, and what snapshots came that way
+ * @param imports running imports, and the origins of imported snapshots
  * @param access API tokens and the keys of nodes
  */
 public record ControlState(
@@ -102,8 +99,8 @@ public record ControlState(
     }
 
     /**
-     * What everybody sees who sees anything of a volume's layers: itself, its snapshots, and the
-     * volumes that rest on it with theirs. Newest layers first.
+     * The layer lists of all readers of any of a volume's layers: the volume, its snapshots, and
+     * its clones with their snapshots. Newest layers first.
      */
     public List<List<LayerSpan>> readersOf(VolumeId volume) {
         List<List<LayerSpan>> readers = new ArrayList<>();
@@ -124,9 +121,9 @@ public record ControlState(
     }
 
     /**
-     * Other volumes that rest on one, they or their snapshots.
+     * Other volumes that depend on this one, directly or through their snapshots.
      *
-     * @param layer the newest one that they rest on, or 0 for any
+     * @param layer the newest layer that they depend on, or 0 for any
      */
     public List<VolumeRecord> clonesOf(VolumeId volume, long layer) {
         return volumes.values().stream()
@@ -148,7 +145,7 @@ public record ControlState(
         return pools.values().stream().filter(p -> p.name().equals(name)).findFirst();
     }
 
-    /** Whether there was such a pool, and is no more. */
+    /** Whether the pool existed and was deleted. */
     public boolean isPoolDeleted(int pool) {
         return pool < nextPoolId && !pools.containsKey(pool);
     }
@@ -222,7 +219,6 @@ public record ControlState(
         return next.done();
     }
 
-    /** The same with another configuration of a group. */
     public ControlState withGroup(PgConfig group) {
         Draft next = new Draft(this);
         next.placementGroups = with(placementGroups, group.id(), group);
@@ -278,15 +274,12 @@ public record ControlState(
         return next.done();
     }
 
-    /**
-     * The name under which the host is known that connects by this one: for iSCSI and for hosts
-     * that nobody knows it is the same.
-     */
+    /** Resolves an NQN to its host's name; any other name is returned unchanged. */
     public String knownName(String host) {
         return nqns.getOrDefault(host, host);
     }
 
-    /** What hosts see, by the name of each; see {@link #knownName}. */
+    /** A host's mappings; see {@link #knownName}. */
     public SortedMap<Integer, Mapping> mappingsOf(String host) {
         return mappings.getOrDefault(knownName(host), Collections.emptySortedMap());
     }
@@ -303,9 +296,9 @@ public record ControlState(
     }
 
     /**
-     * Other host groups, and what some hosts see by them; the others see what they saw.
+     * A copy with other host groups, and new mappings for some hosts.
      *
-     * @param changed by host; where it is empty, the host sees nothing any more
+     * @param changed by host; an empty map removes all of its mappings
      */
     public ControlState withHostGroups(
             SortedMap<String, HostGroup> groups, Map<String, SortedMap<Integer, Mapping>> changed) {
@@ -365,7 +358,7 @@ public record ControlState(
         return next.done();
     }
 
-    /** The same with the ids below these never assigned. */
+    /** A copy that never assigns ids below these. */
     public ControlState withNextIds(long volume, int pool) {
         Draft next = new Draft(this);
         next.nextVolumeId = Math.max(nextVolumeId, volume);
@@ -397,7 +390,7 @@ public record ControlState(
         return volume == null ? id.toString() : "volume " + volume.name();
     }
 
-    /** A copy that is being changed. */
+    /** A mutable copy. */
     private static final class Draft {
         long index;
         UUID clusterId;

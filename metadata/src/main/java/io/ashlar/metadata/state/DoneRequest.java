@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request with a key that has changed something.
+ * A request with an idempotency key that has made a change.
  *
  * @param index log index of its first change
  * @param digest see {@link AdminRequest}
- * @param values what its commands gave, in order
- * @param status of HTTP that it was answered with; 0 until that is known
- * @param answer the body of that answer; empty if there was none, or if it is too long to be kept
+ * @param values the results of its commands, in order
+ * @param status its HTTP status; 0 until that is known
+ * @param answer the response body; empty if there was none, or if it is too long to keep
  */
 public record DoneRequest(long index, long digest, List<Long> values, int status, String answer) {
     public DoneRequest {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * A set of placement groups as one bit for each, since a scrub takes one after the other out of a
- * set that may hold all groups of a large cluster. Immutable; equal sets are equal.
+ * An immutable bit set of placement groups. It is compact because a scrub removes groups one at a
+ * time from a set that may hold all groups of a large cluster.
  */
 public final class GroupSet {
     public static final GroupSet EMPTY = new GroupSet(new TreeMap<>());

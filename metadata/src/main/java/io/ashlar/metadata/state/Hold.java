@@ -50,7 +50,7 @@ public enum Hold {
         return bit;
     }
 
-    /** For people; it follows the volume's name. */
+    /** For users; it follows the volume's name. */
     public String text() {
         return text;
     }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A host that was made known.
+ * A host.
  *
  * @param name its initiator name
- * @param clear what it logs in with, as versions before cluster keys kept it. Never together with
- *     {@code sealed}
- * @param sealed what it logs in with; without either, it has no CHAP secret
- * @param nvme what it authenticates with over NVMe
+ * @param clear its unencrypted CHAP secrets, as versions before cluster keys stored them; never
+ *     together with {@code sealed}
+ * @param sealed its encrypted CHAP secrets; without either, it has none
+ * @param nvme its NVMe keys
  */
 public record HostRecord(
         String name,
@@ -52,20 +52,20 @@ public record HostRecord(
                 .toList();
     }
 
-    /** Whether it must prove itself at a login. */
+    /** Whether it must authenticate with CHAP. */
     public boolean hasSecrets() {
         return clear.isPresent() || sealed.isPresent();
     }
 
-    /** Whether it can ask the target to prove itself, too. */
+    /** Whether it can use mutual CHAP. */
     public boolean isMutual() {
         return clear.flatMap(ChapSecrets::target).isPresent()
                 || sealed.flatMap(SealedChap::target).isPresent();
     }
 
     /**
-     * What it logs in with; {@link ChapSecrets#UNREADABLE} if these keys do not open it, so that
-     * nobody logs in unproven for want of a key.
+     * Its CHAP secrets; {@link ChapSecrets#UNREADABLE} if these keys cannot decrypt them, so that a
+     * missing key never disables authentication.
      */
     public Optional<ChapSecrets> chap(ClusterKeys keys) {
         return sealed.isPresent()

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What is being imported, and what snapshots were elsewhere.
+ * Running imports, and the origins of imported snapshots.
  *
  * @param running by volume
  * @param origins by volume and newest layer: the ids of snapshots that came by an import
@@ -19,7 +19,7 @@ public record ImportBook(
     public static final ImportBook EMPTY =
             new ImportBook(Collections.emptySortedMap(), Collections.emptySortedMap());
 
-    /** The id under which a snapshot came here; empty if it was taken here. */
+    /** The original id of an imported snapshot; empty if it was taken here. */
     public Optional<UUID> origin(VolumeId volume, long layer) {
         SortedMap<Long, UUID> of = origins.get(volume);
         return of == null ? Optional.empty() : Optional.ofNullable(of.get(layer));
@@ -31,7 +31,7 @@ public record ImportBook(
         return new ImportBook(Collections.unmodifiableSortedMap(all), origins);
     }
 
-    /** The import of a volume is over. */
+    /** Removes a volume's running import. */
     public ImportBook ended(VolumeId volume) {
         TreeMap<VolumeId, ImportRecord> left = new TreeMap<>(running);
         left.remove(volume);
@@ -44,7 +44,7 @@ public record ImportBook(
         return withOrigins(volume, of);
     }
 
-    /** A snapshot is gone. */
+    /** Removes a deleted snapshot. */
     public ImportBook without(VolumeId volume, long layer) {
         if (origin(volume, layer).isEmpty()) {
             return this;
@@ -54,7 +54,7 @@ public record ImportBook(
         return withOrigins(volume, of);
     }
 
-    /** A volume is gone. */
+    /** Removes a deleted volume. */
     ImportBook without(VolumeId volume) {
         return running.containsKey(volume) || origins.containsKey(volume)
                 ? ended(volume).withOrigins(volume, new TreeMap<>())

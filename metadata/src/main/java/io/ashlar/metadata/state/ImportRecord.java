@@ -4,21 +4,20 @@ import io.ashlar.common.VolumeId;
 import java.util.UUID;
 
 /**
- * A volume is being made from a stream. Until that is over only the import reads and writes it, so
- * that nobody sees a half of it.
+ * A running import. Until it ends only the import can read and write the volume, so that no host
+ * sees partial contents.
  *
- * @param stream which one: no other goes on with it
- * @param base the newest layer of the snapshot that the stream goes on from; 0 if the volume was
- *     made for the import
- * @param isChecked whether the volume has shown the base when the import began; nothing is written
- *     before
- * @param position how far that was compared; then how far the stream is on stable storage. A place
- *     in the volume, in bytes
+ * @param stream the stream's id; no other stream can resume it
+ * @param base the newest layer of the stream's base snapshot; 0 if the volume was created for the
+ *     import
+ * @param isChecked whether the volume was found to equal the base; nothing is written before that
+ * @param position the volume offset up to which it was compared, and then up to which the stream is
+ *     durable
  */
 public record ImportRecord(UUID stream, long base, boolean isChecked, long position) {
     private static final String PREFIX = "import:";
 
-    /** Under this name, as host and as initiator port, the import writes. No other host has it. */
+    /** The host name and initiator port under which the import writes. No real host has it. */
     public String host() {
         return host(stream);
     }
@@ -27,14 +26,14 @@ public record ImportRecord(UUID stream, long base, boolean isChecked, long posit
         return PREFIX + stream;
     }
 
-    /** Whether it is the name of an import, perhaps of one that is over. */
+    /** Whether the name is that of an import, running or ended. */
     public static boolean isImport(String host) {
         return host.startsWith(PREFIX);
     }
 
     /**
-     * Whether imports leave a volume to who asks: to nobody else while there is one, and to none
-     * that is over.
+     * Whether an initiator port may access the volume: during an import only that import may, and
+     * an ended import never may.
      */
     public static boolean permits(ControlState view, VolumeId volume, String initiatorPort) {
         ImportRecord running = view.imports().running().get(volume);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * All jobs that are open, and the last that ended. Immutable.
  *
- * @param nextId ids below it were given away
+ * @param nextId the next job id
  * @param all by id
  */
 public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
@@ -24,12 +24,12 @@ public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
         return all.values().stream().filter(JobRecord::isOpen);
     }
 
-    /** The open job that another one like this would disturb. */
+    /** The open job that conflicts with one of this kind. */
     public Optional<JobRecord> openLike(JobKind kind) {
         return open().filter(job -> job.kind().excludes(kind)).findFirst();
     }
 
-    /** Groups of a pool that goes are done: a scrub has nothing left to compare there. */
+    /** Counts the groups of a deleted pool as done. */
     public JobBoard withoutPool(int pool, long index) {
         JobBoard board = this;
         for (JobRecord job : all.values()) {
@@ -48,7 +48,7 @@ public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
         return board;
     }
 
-    /** Takes a job in, new or changed; the one that ended first goes when too many have. */
+    /** Adds or updates a job, dropping the oldest ended job if there are too many. */
     public JobBoard with(JobRecord job) {
         TreeMap<Long, JobRecord> jobs = new TreeMap<>(all);
         jobs.put(job.id(), job);

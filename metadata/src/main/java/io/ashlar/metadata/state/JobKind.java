@@ -5,53 +5,52 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import java.util.Optional;
 
-/** What a job is to achieve. */
+/** The kinds of jobs. */
 public sealed interface JobKind {
-    /** Everything off a node: replicas, leads, volumes. */
+    /** Moves all replicas, primary roles and volumes off a node. */
     record Drain(NodeId node) implements JobKind {}
 
     /**
-     * What a silent node holds is made anew on others.
+     * Rebuilds an unresponsive node's replicas on other nodes.
      *
-     * @param process that is away; another one of the node ends the job
+     * @param process the one that is away; a new process of the node ends the job
      */
     record Rebuild(ProcessId process) implements JobKind {}
 
     /**
-     * Replicas lie evenly over the nodes.
+     * Spreads replicas evenly over the nodes.
      *
-     * @param layout stands for the nodes and pools as they were; a rebalance that was cancelled
-     *     does not begin again by itself while they are the same
+     * @param layout a hash of the nodes and pools; a cancelled rebalance does not restart
+     *     automatically while it is unchanged
      */
     record Rebalance(long layout) implements JobKind {}
 
     /**
-     * All copies are compared.
+     * Compares all replicas.
      *
-     * @param volume whose, or of all
+     * @param volume the volume to scrub; empty for all
      * @param deep whether every block is read
      */
     record Scrub(Optional<VolumeId> volume, boolean deep) implements JobKind {}
 
     /**
-     * A volume gets a copy of its own of all that shows through it, and rests on nothing then.
+     * Copies all inherited blocks into a volume, which then depends on no other layers.
      *
-     * @param since {@link VolumeLayers#since}: a volume that is rolled back meanwhile rests on
-     *     something else
+     * @param since {@link VolumeLayers#since}, which detects a rollback during the job
      */
     record Flatten(VolumeId volume, long since) implements JobKind {}
 
     /**
-     * A volume's contents and snapshots come to lie in another pool (ADR 18). Each layer is copied
-     * as what it shows beyond the one before; {@code pool} and {@code base} are where it will lie.
+     * Moves a volume's contents and snapshots to another pool (ADR 18). Each layer is copied as its
+     * difference from the one before; {@code pool} and {@code base} are the destination.
      *
      * @param base the placement group of chunk 0 there
-     * @param first the oldest layer that is there; 0 before one is
-     * @param copied the newest layer that all groups there have; 0 before there is one
-     * @param copying the layer that they are copying; 0 if none
-     * @param frozen the newest layer that was frozen for this job; 0 before there was one
-     * @param held the access epoch at which the volume's owner has held since that one was frozen;
-     *     0 if it goes on
+     * @param first the oldest layer there; 0 before the first is copied
+     * @param copied the newest layer that all groups there have; 0 before the first
+     * @param copying the layer being copied; 0 if none
+     * @param frozen the newest layer frozen for this job; 0 before the first
+     * @param held the access epoch at which the owner has been holding I/O since that freeze; 0 if
+     *     it is not holding
      */
     record MovePool(
             VolumeId volume,
@@ -63,12 +62,12 @@ public sealed interface JobKind {
             long frozen,
             long held)
             implements JobKind {
-        /** One that has not begun. */
+        /** A move that has not started. */
         public static MovePool to(VolumeId volume, int pool, int base) {
             return new MovePool(volume, pool, base, 0, 0, 0, 0, 0);
         }
 
-        /** The oldest frozen layer that the new pool lacks, and is to have; 0 if there is none. */
+        /** The oldest frozen layer that remains to be copied; 0 if there is none. */
         public long due(VolumeRecord now) {
             long due = frozen > copied ? frozen : 0;
             for (long snapshot : now.layers().snapshots().keySet()) {
@@ -96,18 +95,18 @@ public sealed interface JobKind {
             return new MovePool(volume, pool, base, first, copied, copying, layer, epoch);
         }
 
-        /** The owner may have gone on: what it writes then is in no frozen layer. */
+        /** The owner may have resumed, so newer writes may be in no frozen layer. */
         MovePool released() {
             return new MovePool(volume, pool, base, first, copied, copying, frozen, 0);
         }
     }
 
-    /** Whether primaries do it, each group once, and say so. */
+    /** Whether primaries execute it, reporting each group once. */
     default boolean goesByGroup() {
         return this instanceof Scrub || this instanceof Flatten || this instanceof MovePool;
     }
 
-    /** Whether an open job of this kind is in the way of another one. */
+    /** Whether an open job of this kind conflicts with another one. */
     default boolean excludes(JobKind other) {
         return switch (this) {
             case Drain(var node) -> other instanceof Drain(var theirs) && node.equals(theirs);

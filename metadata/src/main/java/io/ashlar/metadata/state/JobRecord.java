@@ -3,15 +3,14 @@ package io.ashlar.metadata.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that takes long, as an operator sees it. It survives any change of leader, since what is
- * left follows from the control state; {@code done} and {@code total} are the control loop's last
- * reckoning.
+ * A long-running job. It survives any change of leader, since its remaining work follows from the
+ * control state; {@code done} and {@code total} are the control loop's last count.
  *
- * @param id never given again
- * @param note why it does not get on, or how it ended; empty if there is nothing to say
- * @param done placement groups of {@code total} that are done; the total may grow
- * @param left of a scrub: the groups that are to be scrubbed yet
- * @param ended when and by whom; null while it runs or is paused
+ * @param id never reused
+ * @param note why it is stalled, or how it ended; may be empty
+ * @param done completed placement groups out of {@code total}, which may grow
+ * @param left of a per-group job: the remaining groups
+ * @param ended when and by whom; null while it is open
  * @param index log index of the last change
  */
 public record JobRecord(
@@ -25,16 +24,16 @@ public record JobRecord(
         JobStamp started,
         @Nullable JobStamp ended,
         long index) {
-    /** How a job stands. */
+    /** The state of a job. */
     public enum State {
         RUNNING,
-        /** Begins nothing new; what is under way ends. */
+        /** Starts no new work; work in progress completes. */
         PAUSED,
         CANCELLED,
         DONE,
         FAILED;
 
-        /** Whether it may go on. */
+        /** Whether it is running or paused. */
         public boolean isOpen() {
             return this == RUNNING || this == PAUSED;
         }
@@ -53,21 +52,21 @@ public record JobRecord(
         return state == State.RUNNING;
     }
 
-    /** The same, paused or running again. */
+    /** A paused or resumed copy. */
     public JobRecord paused(boolean isPaused, long at) {
         State next = isPaused ? State.PAUSED : State.RUNNING;
         JobKind now = kind instanceof JobKind.MovePool move ? move.released() : kind;
         return new JobRecord(id, now, next, note, done, total, left, started, null, at);
     }
 
-    /** The same, further on. */
+    /** A copy with new progress. */
     public JobRecord advanced(
             long newDone, long newTotal, String newNote, GroupSet newLeft, long at) {
         return new JobRecord(
                 id, kind, state, newNote, newDone, newTotal, newLeft, started, null, at);
     }
 
-    /** The same with another layer to copy, which all of these groups have yet to do. */
+    /** A copy that starts the round for another layer, with these groups remaining. */
     public JobRecord rounded(JobKind newKind, GroupSet newLeft, long at) {
         return new JobRecord(
                 id,
@@ -82,7 +81,7 @@ public record JobRecord(
                 at);
     }
 
-    /** The same, ended. */
+    /** An ended copy. */
     public JobRecord ended(State how, String why, JobStamp stamp, long at) {
         return new JobRecord(id, kind, how, why, done, total, GroupSet.EMPTY, started, stamp, at);
     }

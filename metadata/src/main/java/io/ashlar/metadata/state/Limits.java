@@ -1,8 +1,6 @@
 package io.ashlar.metadata.state;
 
-/**
- * How much of everything the control state may hold. A command that would exceed one is rejected.
- */
+/** Size limits of the control state. A command that would exceed one is rejected. */
 public final class Limits {
     public static final int NODES_MAX = 1024;
     public static final int DEVICES_PER_NODE_MAX = 64;
@@ -39,13 +37,13 @@ public final class Limits {
     /** Snapshots of all volumes together. */
     public static final int SNAPSHOTS_MAX = 65_536;
 
-    /** Snapshots behind tokens, those that are over and still known included. */
+    /** Copy points of one volume, including expired ones that are still kept. */
     public static final int COPY_POINTS_PER_VOLUME_MAX = 128;
 
-    /** Those of all volumes together. */
+    /** Copy points of all volumes together. */
     public static final int COPY_POINTS_MAX = 8192;
 
-    /** How many others a volume may rest on, one on the other: clones of clones, and rollbacks. */
+    /** Depth of a volume's chain of spans: clones of clones, and rollbacks. */
     public static final int SPANS_MAX = 64;
 
     public static final int HOSTS_MAX = 16_384;
@@ -58,7 +56,7 @@ public final class Limits {
     /** Mappings of all hosts together, and those that volumes in the trash had. */
     public static final int MAPPINGS_MAX = 262_144;
 
-    /** Mappings that a volume in the trash can have back; of one that had more, none are kept. */
+    /** Mappings kept for a trashed volume; if it had more, none are kept. */
     public static final int MAPPINGS_KEPT_MAX = 1024;
 
     /** Registrations of reservations of all volumes together. */
@@ -69,16 +67,16 @@ public final class Limits {
 
     public static final int LUN_MAX = 16_383;
 
-    /** Letters of the name of a pool, a volume or a failure domain. */
+    /** Length of the name of a pool, a volume or a failure domain. */
     public static final int NAME_MAX = 63;
 
-    /** Letters of an initiator name (RFC 7143 section 4.2.7.1; an NQN has at most as many). */
+    /** Length of an initiator name (RFC 7143 section 4.2.7.1; an NQN has at most as many). */
     public static final int HOST_MAX = 223;
 
     /** Portals of a node, for each protocol. */
     public static final int PORTALS_MAX = 8;
 
-    /** Letters of an address. */
+    /** Length of an address. */
     public static final int ADDRESS_MAX = 300;
 
     /** Scrubs that run or wait at a time. */
@@ -92,22 +90,22 @@ public final class Limits {
     /** Ended jobs that are remembered. */
     public static final int JOBS_ENDED_MAX = 256;
 
-    /** Letters of a job's note. */
+    /** Length of a job's note. */
     public static final int NOTE_MAX = 300;
 
     /** Entries of the audit log that the control state keeps; nodes' logs have the older ones. */
     public static final int AUDIT_ENTRIES_MAX = 4096;
 
-    /** Letters of what an entry of the audit log tells, each of action and detail. */
+    /** Length of an audit entry's action, and of its detail. */
     public static final int AUDIT_TEXT_MAX = 300;
 
     /** Requests with a key that are remembered, the newest. */
     public static final int KEYED_REQUESTS_MAX = 1024;
 
-    /** Letters of a request's key. */
+    /** Length of a request's key. */
     public static final int REQUEST_KEY_MAX = 64;
 
-    /** Letters of an answer that is remembered. */
+    /** Length of a stored response. */
     public static final int ANSWER_MAX = 4096;
 
     public static final int HEALTH_MUTES_MAX = 256;

@@ -4,7 +4,7 @@ import io.ashlar.common.VolumeId;
 import java.util.Optional;
 
 /**
- * A volume shown to a host.
+ * A volume mapped to a host.
  *
  * @param host the host's initiator name
  * @param volume the volume
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param group the host group that it comes from; absent if it is the host's own
  */
 public record Mapping(String host, VolumeId volume, int lun, Optional<String> group) {
-    /** A host's own. */
+    /** A mapping that is not through a group. */
     public Mapping(String host, VolumeId volume, int lun) {
         this(host, volume, lun, Optional.empty());
     }

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.state;
 
-/** What users may call things, and how messages repeat what they typed. */
+/** Validates names, and quotes user input in messages. */
 public final class Names {
     public static final String NAME_RULE =
             "use 1 to 63 letters, digits, '-', '_' or '.', the first one a letter or digit";
@@ -9,7 +9,7 @@ public final class Names {
 
     private Names() {}
 
-    /** For messages: what a user typed, cut short, without anything that a terminal would obey. */
+    /** Quotes user input for a message, truncated and without control characters. */
     public static String quoted(String text) {
         StringBuilder out = new StringBuilder("\"");
         for (int i = 0; i < Math.min(text.length(), QUOTED_MAX); i++) {

@@ -16,12 +16,12 @@ import java.util.UUID;
  *
  * @param id the node
  * @param incarnation of its newest process
- * @param bootId of the host's kernel; another one means that what was not on stable storage is gone
+ * @param bootId of the host's kernel; a new one means that the page cache was lost
  * @param configuredDomain failure domain by its own configuration
  * @param addresses where it listens
  * @param deviceBytes its data disks, in its own order, with the capacity of each in bytes
- * @param adminState what an administrator wants of it
- * @param settings what an administrator has set over what the node says
+ * @param adminState the state that an administrator requested @param settings an administrator's
+ *     overrides
  * @param controllerRange the range of NVMe controller ids that it has claimed; 0 if none. See
  *     {@link ControllerRanges}
  */
@@ -41,7 +41,7 @@ public record NodeRecord(
         deviceBytes = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(deviceBytes));
     }
 
-    /** Of a node that has claimed no range of controller ids. */
+    /** A node that has claimed no range of controller ids. */
     public NodeRecord(
             NodeId id,
             long incarnation,
@@ -173,11 +173,11 @@ public record NodeRecord(
     }
 
     /**
-     * What an administrator has set for a node, over what its configuration and its disks say.
+     * An administrator's overrides of a node's configuration and capacity.
      *
      * @param weight 0 for the capacity of its devices
-     * @param failureDomain empty for the one of its configuration
-     * @param heir while it drains: the node that takes its place, replica for replica, and its vote
+     * @param failureDomain empty for the one in its configuration
+     * @param heir while it drains: the successor that takes its replicas and its vote
      */
     public record Settings(int weight, String failureDomain, Optional<NodeId> heir) {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
@@ -187,7 +187,7 @@ public record NodeRecord(
         }
     }
 
-    /** What an administrator wants of a node. */
+    /** The state that an administrator has requested for a node. */
     public enum AdminState {
         /** Takes replicas and volumes. */
         ACTIVE,
@@ -220,7 +220,7 @@ public record NodeRecord(
             Check.argument(!iscsiPortals.isEmpty(), "a node needs an iSCSI portal");
         }
 
-        /** Of a node with one iSCSI portal, and none for NVMe. */
+        /** For a node with one iSCSI portal, and none for NVMe. */
         public Addresses(String iscsi, String data, String liveness, String raft, String api) {
             this(List.of(iscsi), data, liveness, raft, api, List.of());
         }

@@ -14,14 +14,14 @@ import java.util.TreeSet;
  *
  * @param id the group
  * @param epoch rises by one with every change of primary or members
- * @param leadEpoch the epoch at which the present primary began to lead; while it stands, the same
- *     process led throughout
- * @param primary the member that leads
+ * @param leadEpoch the epoch at which the current primary's term began; while it is unchanged, the
+ *     same process has been primary @param primary the primary
  * @param members the in-sync replicas, the primary included; never empty
- * @param preferred the target that ought to lead; another that leads hands over to it once it can
+ * @param preferred the preferred primary; any other primary hands over to it when it can
  * @param targets the nodes on which the planner wants replicas
  * @param targetsIndex the log index at which the targets became these; a learner becomes a member
- *     only under the targets under which it began, since whoever is no target drops what it has
+ *     only under the targets under which it began, since a node that is not a target drops its
+ *     replica
  * @param index the log index of the command that made this configuration
  */
 public record PgConfig(
@@ -45,14 +45,14 @@ public record PgConfig(
         return member != null && member.incarnation() == process.incarnation();
     }
 
-    /** What the planner wants of it. */
+    /** The planned placement. */
     public Placement placement() {
         return new Placement(preferred, targets);
     }
 
     /**
-     * Whether all nodes that ought to hold it do, and they are as many as the pool wants: nobody
-     * else's copy is needed.
+     * Whether all targets are members, and are as many as the pool requires, so that no other
+     * replica is needed.
      */
     public boolean isWhole(Pool pool) {
         return targets.size() >= pool.replicas() && members.keySet().containsAll(targets);

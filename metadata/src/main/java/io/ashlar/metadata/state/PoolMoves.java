@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Which volumes move to another pool, and what that means for who has their data. */
+/** Queries about volumes that are moving to another pool. */
 public final class PoolMoves {
     private PoolMoves() {}
 
-    /** The job that moves a volume now; empty if none does, or if it has arrived. */
+    /** The job that moves a volume now; empty if none does, or if the move is complete. */
     public static Optional<JobRecord> of(ControlState state, VolumeId volume) {
         return state.jobs()
                 .open()
@@ -21,15 +21,15 @@ public final class PoolMoves {
                 .findFirst();
     }
 
-    /** Whether the volume has not arrived yet. */
+    /** Whether the volume is still in its former pool. */
     public static boolean isUnderWay(ControlState state, MovePool move) {
         VolumeRecord volume = state.volumes().get(move.volume());
         return volume != null && volume.pool() != move.pool();
     }
 
     /**
-     * Whether the owner that froze the volume's last layer must go on holding: the volume may lie
-     * in another pool at any moment. Once this has been false it stays so for that access epoch,
+     * Whether the owner that froze the volume's last layer must keep holding I/O, since the volume
+     * may switch pools at any moment. Once this has been false it stays so for that access epoch,
      * unless the owner lets another layer be frozen.
      */
     public static boolean isHeld(ControlState state, VolumeRecord volume) {
@@ -45,7 +45,7 @@ public final class PoolMoves {
         return move.held() == volume.accessEpoch() && volume.layer() == move.frozen() + 1;
     }
 
-    /** How many layers a volume's move has had copied, or begun to; 0 if it does not move. */
+    /** How many layers a volume's move has copied or started to copy; 0 if it is not moving. */
     public static long layers(ControlState state, VolumeId volume) {
         return of(state, volume)
                 .map(job ->
@@ -55,7 +55,10 @@ public final class PoolMoves {
                 .orElse(0L);
     }
 
-    /** The jobs of all volumes that are on their way. One that goes may have left data behind. */
+    /**
+     * The ids of all moves in progress. A move that disappears from this set may have left data
+     * behind.
+     */
     public static Set<Long> underWay(ControlState state) {
         return state.jobs()
                 .open()
@@ -64,7 +67,7 @@ public final class PoolMoves {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Whether data of a volume may lie in a pool: it is there, or is being moved there. */
+    /** Whether a pool may hold data of a volume: it is there, or is being moved there. */
     public static boolean mayLieIn(ControlState state, VolumeRecord volume, int pool) {
         return volume.pool() == pool
                 || of(state, volume.id())
@@ -72,7 +75,7 @@ public final class PoolMoves {
                         .isPresent();
     }
 
-    /** Whether a frozen layer is being copied, or compared with what is. */
+    /** Whether a move is copying a frozen layer, or uses it as the base of a difference. */
     public static boolean needs(ControlState state, VolumeId volume, long layer) {
         return of(state, volume)
                 .filter(job -> job.kind() instanceof MovePool move && move.needs(layer))

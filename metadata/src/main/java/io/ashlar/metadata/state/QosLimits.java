@@ -3,24 +3,23 @@ package io.ashlar.metadata.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much hosts may ask of a volume, or of all volumes of a pool together.
+ * QoS limits of a volume, or of all volumes of a pool together.
  *
- * @param iops commands per second, reads and writes and whatever else changes data; 0 for any
- *     number
- * @param bytesPerSecond of their data; 0 for any number
- * @param burstSeconds what was left unused for so long may be used at once, beyond the limits; at
- *     least a tenth of a second
+ * @param iops commands per second: reads, writes and all others that change data; 0 for unlimited
+ * @param bytesPerSecond of their data; 0 for unlimited
+ * @param burstSeconds how many seconds of unused allowance may be used at once; at least a tenth of
+ *     a second
  */
 public record QosLimits(long iops, long bytesPerSecond, long burstSeconds) {
     /** No limit. */
     public static final QosLimits NONE = new QosLimits(0, 0, 0);
 
-    /** Below it a host's usual queue would wait for longer than commands may. */
+    /** Below this, a host's usual queue would wait longer than the age bound allows. */
     public static final long IOPS_MIN = 10;
 
     public static final long IOPS_MAX = 1_000_000_000;
 
-    /** Below it a single large part would. */
+    /** Below this, a single large part would exceed the age bound. */
     public static final long BYTES_MIN = 1 << 20;
 
     public static final long BYTES_MAX = 1L << 40;
@@ -33,7 +32,7 @@ public record QosLimits(long iops, long bytesPerSecond, long burstSeconds) {
         return iops == 0 && bytesPerSecond == 0;
     }
 
-    /** What is wrong with them and what to do, or null. */
+    /** The problem and its remedy if the limits are invalid; otherwise null. */
     public @Nullable String problem() {
         if (iops != 0 && (iops < IOPS_MIN || iops > IOPS_MAX)) {
             return "a limit of %s commands per second; use %s to %s, or 0 for none"

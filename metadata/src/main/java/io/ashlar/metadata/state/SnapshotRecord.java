@@ -11,10 +11,10 @@ import java.util.List;
  * @param name unique among the volume's snapshots
  * @param layer the newest layer that is in it
  * @param since the oldest layer of the volume itself that is in it
- * @param below what shows where these have nothing, newest first
+ * @param below the spans that supply blocks missing from those layers, newest first
  * @param bytes the volume's size then
- * @param millis when it was asked for, since 1970, by the wall clock of the node that was asked
- * @param isProtected whether it can be deleted only after that is taken back
+ * @param millis when it was requested, since 1970, by the wall clock of the node that received the
+ *     request @param isProtected whether it must be unprotected before deletion
  */
 public record SnapshotRecord(
         String name,
@@ -24,7 +24,7 @@ public record SnapshotRecord(
         long bytes,
         long millis,
         boolean isProtected) {
-    /** What a reader of it sees, newest first. */
+    /** The spans that a read of it consults, newest first. */
     public List<LayerSpan> layers(VolumeId volume) {
         List<LayerSpan> layers = new ArrayList<>(1 + below.size());
         layers.add(new LayerSpan(volume, since, layer));
@@ -32,7 +32,10 @@ public record SnapshotRecord(
         return layers;
     }
 
-    /** The same where each layer has what it shows beyond the one before, from this one on. */
+    /**
+     * A copy after a pool move, where each layer from {@code first} on holds its difference from
+     * the one before.
+     */
     SnapshotRecord moved(long first) {
         return new SnapshotRecord(name, layer, first, List.of(), bytes, millis, isProtected);
     }

@@ -13,16 +13,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots that are taken by themselves, of all volumes at one point in time, and deleted when
- * there are newer ones.
+ * A schedule that snapshots its volumes atomically and deletes the oldest snapshots.
  *
- * @param name begins the names of its snapshots; a snapshot that gets another name is kept
- * @param volumes may be none: those that it had were deleted
- * @param everySeconds between two of them: whole minutes, up to a year
- * @param atSeconds how long after the full period, counted from midnight UTC, Thursday, 1 January
- *     1970
+ * @param name the prefix of its snapshots' names; a renamed snapshot is kept
+ * @param volumes may be empty if all were deleted
+ * @param everySeconds the period: whole minutes, up to a year
+ * @param atSeconds the offset into each period, counted from midnight UTC, Thursday, 1 January 1970
  * @param keep how many of its snapshots each volume keeps
- * @param doneMillis the newest point in time that is dealt with
+ * @param doneMillis the last scheduled time that was handled
  */
 public record SnapshotSchedule(
         String name,
@@ -37,14 +35,14 @@ public record SnapshotSchedule(
     private static final long MINUTE = 60;
     private static final long YEAR = 366 * 24 * 60 * MINUTE;
 
-    /** Its newest point in time up to now, in milliseconds since 1970. */
+    /** The latest scheduled time up to now, in milliseconds since 1970. */
     public long due(long nowMillis) {
         long every = everySeconds * 1000;
         long at = atSeconds * 1000;
         return Math.floorDiv(nowMillis - at, every) * every + at;
     }
 
-    /** Of the snapshots that it takes at that point in time. */
+    /** The name of the snapshots for a scheduled time. */
     public String snapshotName(long dueMillis) {
         return name + TIME.format(Instant.ofEpochMilli(dueMillis));
     }
@@ -60,13 +58,13 @@ public record SnapshotSchedule(
                 .toList();
     }
 
-    /** Those that are more than it keeps, the oldest first. */
+    /** The snapshots beyond the retention count, oldest first. */
     public List<SnapshotRecord> surplus(VolumeRecord volume) {
         List<SnapshotRecord> taken = taken(volume);
         return taken.subList(0, Math.max(0, taken.size() - keep));
     }
 
-    /** What is wrong with it, or null. */
+    /** The problem if the schedule is invalid; otherwise null. */
     public @Nullable String problem() {
         if (!Names.isName(name + TIME.format(Instant.EPOCH))) {
             return "its name is followed by the time in those of its snapshots; together they must"
@@ -105,7 +103,7 @@ public record SnapshotSchedule(
                 doneMillis);
     }
 
-    /** The same with another point in time; an earlier one if a clock was ahead. */
+    /** A copy with another last handled time, which may be earlier if a clock was ahead. */
     public SnapshotSchedule done(long millis) {
         return new SnapshotSchedule(name, volumes, everySeconds, atSeconds, keep, millis);
     }

@@ -26,7 +26,7 @@ public record Versions(int active, SortedMap<NodeId, Build> builds) {
         builds = Collections.unmodifiableSortedMap(new TreeMap<>(builds));
     }
 
-    /** What may be written now. */
+    /** The formats that may be written now. */
     public FormatVersion formats() {
         return FormatVersion.numbered(active);
     }

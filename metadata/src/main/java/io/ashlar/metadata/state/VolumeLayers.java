@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The generations of a volume's contents (docs/protocol.md, "Layers"). Only the newest layer is
- * written; a snapshot freezes it and opens the next. Nothing is copied: a reader sees of each block
- * what the newest layer has that has it.
+ * written; a snapshot freezes it and opens the next. Nothing is copied: a read takes each block
+ * from the newest layer that has it.
  *
  * @param newest the layer that is written; numbers are never reused
- * @param since the oldest layer of the volume itself that it shows: a later one than the first
- *     where it began as a clone, was rolled back or formatted
- * @param below what shows where these have nothing, newest first: the snapshot that it was cloned
+ * @param since the oldest of the volume's own layers that is still visible: later than the first if
+ *     it began as a clone, or was rolled back or formatted
+ * @param below the spans that supply missing blocks, newest first: the snapshot that it was cloned
  *     from, or rolled back to
  * @param snapshots by layer
- * @param copyPoints snapshots behind tokens, by layer
+ * @param copyPoints snapshots behind ROD tokens, by layer
  */
 public record VolumeLayers(
         long newest,
@@ -31,7 +31,7 @@ public record VolumeLayers(
         List<LayerSpan> below,
         SortedMap<Long, SnapshotRecord> snapshots,
         SortedMap<Long, CopyPointRecord> copyPoints) {
-    /** Of a new volume. */
+    /** The layers of a new volume. */
     public static final VolumeLayers FIRST =
             new VolumeLayers(
                     ChunkId.FIRST_LAYER,
@@ -39,7 +39,7 @@ public record VolumeLayers(
                     List.of(),
                     Collections.emptySortedMap());
 
-    /** Without any token. */
+    /** Without copy points. */
     public VolumeLayers(
             long newest,
             long since,
@@ -48,13 +48,13 @@ public record VolumeLayers(
         this(newest, since, below, snapshots, Collections.emptySortedMap());
     }
 
-    /** Of a clone that has written nothing yet; its first layer lies on those of the snapshot. */
+    /** The layers of a new clone: an empty layer on top of the snapshot's spans. */
     public static VolumeLayers over(List<LayerSpan> below) {
         long first = ChunkId.FIRST_LAYER + 1;
         return new VolumeLayers(first, first, below, Collections.emptySortedMap());
     }
 
-    /** What shows where the newest layer has nothing, newest first. */
+    /** The spans below the newest layer, newest first. */
     public List<LayerSpan> beneath(VolumeId volume) {
         if (newest == since) {
             return below;
@@ -65,7 +65,7 @@ public record VolumeLayers(
         return beneath;
     }
 
-    /** What a reader of the volume sees, newest first. */
+    /** The spans that a read of the volume consults, newest first. */
     public List<LayerSpan> layers(VolumeId volume) {
         List<LayerSpan> layers = new ArrayList<>(1 + below.size());
         layers.add(new LayerSpan(volume, since, newest));
@@ -77,7 +77,7 @@ public record VolumeLayers(
         return snapshots.values().stream().filter(s -> s.name().equals(name)).findFirst();
     }
 
-    /** Their names, the oldest first. */
+    /** The names of the protected snapshots, oldest first. */
     public List<String> protectedSnapshots() {
         return snapshots.values().stream()
                 .filter(SnapshotRecord::isProtected)
@@ -85,15 +85,15 @@ public record VolumeLayers(
                 .toList();
     }
 
-    /** What froze a layer and can be read; null if nothing did, or not any more. */
+    /** The snapshot or unexpired copy point that froze a layer; null if there is none. */
     public @Nullable SnapshotRecord readable(long layer) {
         CopyPointRecord point = copyPoints.get(layer);
         return point != null && !point.isOver() ? point.contents() : snapshots.get(layer);
     }
 
     /**
-     * Whether these are the former ones with snapshots of them, and nothing else has changed: so
-     * nothing is left over that was shown before.
+     * Whether the only change from {@code former} is new snapshots or copy points, so that no block
+     * has become unreferenced.
      */
     public boolean areOnlyFrozenSince(VolumeLayers former) {
         return since == former.since
@@ -103,7 +103,7 @@ public record VolumeLayers(
                 && (snapshots.containsKey(former.newest) || copyPoints.containsKey(former.newest));
     }
 
-    /** All that can be read beside the volume itself. */
+    /** All snapshots and unexpired copy points. */
     List<SnapshotRecord> readable() {
         List<SnapshotRecord> all = new ArrayList<>(snapshots.values());
         for (CopyPointRecord point : copyPoints.values()) {
@@ -114,39 +114,39 @@ public record VolumeLayers(
         return all;
     }
 
-    /** The same with the newest layer frozen, and another one open. */
+    /** Freezes the newest layer as a snapshot, and opens the next. */
     public VolumeLayers frozen(String name, long bytes, long millis) {
         SnapshotRecord snapshot =
                 new SnapshotRecord(name, newest, since, below, bytes, millis, false);
         return new VolumeLayers(newest + 1, since, below, with(snapshot), copyPoints);
     }
 
-    /** The same with another layer open, and no snapshot of what was written until now. */
+    /** Opens a new layer without taking a snapshot. */
     public VolumeLayers opened() {
         return new VolumeLayers(newest + 1, since, below, snapshots, copyPoints);
     }
 
-    /** The same showing a snapshot again; nothing has been written to the newest layer yet. */
+    /** Rolls back to a snapshot; the newest layer must still be empty. */
     public VolumeLayers rolledBack(VolumeId volume, SnapshotRecord to) {
         return showing(to.layers(volume));
     }
 
-    /** The same showing these; nothing has been written to the newest layer yet. */
+    /** Puts the newest layer, which must still be empty, on top of these spans. */
     public VolumeLayers showing(List<LayerSpan> others) {
         return new VolumeLayers(newest, newest, others, snapshots, copyPoints);
     }
 
-    /** The same resting on nothing: all that showed through has become its own. */
+    /** Drops the spans below, after a flatten has copied their blocks. */
     public VolumeLayers alone() {
         return new VolumeLayers(newest, since, List.of(), snapshots, copyPoints);
     }
 
     /**
-     * The same in another pool, where each layer has what it shows beyond the one before. Nobody
-     * who does not know of that knows the layer that is open there. What tokens stand for is not
-     * there.
+     * The layers after a pool move, where each holds its difference from the one before. A new
+     * layer is opened, which a node that has not seen the move cannot name. Copy points are not
+     * moved, and expire.
      *
-     * @param first the oldest one there
+     * @param first the oldest layer there
      */
     VolumeLayers moved(long first) {
         TreeMap<Long, SnapshotRecord> all = new TreeMap<>(snapshots);
@@ -161,12 +161,12 @@ public record VolumeLayers(
                 Collections.unmodifiableSortedMap(points));
     }
 
-    /** The same with an empty layer that shows nothing of what was there. */
+    /** Opens an empty layer that hides all earlier contents. */
     public VolumeLayers formatted() {
         return new VolumeLayers(newest + 1, newest + 1, List.of(), snapshots, copyPoints);
     }
 
-    /** The same with another or a changed snapshot. */
+    /** Adds or updates a snapshot. */
     public VolumeLayers changed(SnapshotRecord snapshot) {
         return new VolumeLayers(newest, since, below, with(snapshot), copyPoints);
     }
@@ -178,7 +178,7 @@ public record VolumeLayers(
                 newest, since, below, Collections.unmodifiableSortedMap(left), copyPoints);
     }
 
-    /** The same with the newest layer frozen for tokens, and another one open. */
+    /** Freezes the newest layer as a copy point, and opens the next. */
     public VolumeLayers frozenForCopies(long bytes, CopyPointKey key) {
         SnapshotRecord contents = new SnapshotRecord("", newest, since, below, bytes, 0, false);
         TreeMap<Long, CopyPointRecord> all = new TreeMap<>(copyPoints);
@@ -187,7 +187,7 @@ public record VolumeLayers(
                 newest + 1, since, below, snapshots, Collections.unmodifiableSortedMap(all));
     }
 
-    /** The same with a copy point that cannot be read any more, or without it if that was so. */
+    /** Expires a copy point, or removes it if it had already expired. */
     public VolumeLayers ended(long layer) {
         TreeMap<Long, CopyPointRecord> left = new TreeMap<>(copyPoints);
         left.computeIfPresent(layer, (_, point) -> point.isOver() ? null : point.over());
@@ -195,8 +195,8 @@ public record VolumeLayers(
     }
 
     /**
-     * The same when another volume is gone: copy points keep nobody from deleting one, as snapshots
-     * do, and those that rest on it are over by that.
+     * Expires the copy points that depend on a deleted volume; unlike snapshots, they do not
+     * prevent its deletion.
      */
     VolumeLayers afterLossOf(VolumeId volume) {
         if (copyPoints.values().stream().noneMatch(point -> point.restsOn(volume))) {
@@ -207,7 +207,6 @@ public record VolumeLayers(
         return with(points);
     }
 
-    /** The same with other copy points. */
     public VolumeLayers with(SortedMap<Long, CopyPointRecord> others) {
         return new VolumeLayers(
                 newest, since, below, snapshots, Collections.unmodifiableSortedMap(others));

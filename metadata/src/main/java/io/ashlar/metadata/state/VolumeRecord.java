@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  * @param chunkBytes the unit of placement, a power of two
  * @param logicalBlockBytes 512 or 4096
  * @param base the placement group of chunk 0
- * @param layers its contents through time, and its snapshots
+ * @param layers its layers and snapshots
  * @param identity what NAA, EUI-64 and serial are made of
  * @param owner the process that admits I/O
  * @param accessEpoch rises with every change of owner
- * @param ownerIndex the log index at which the present owner was made so
+ * @param ownerIndex the log index at which the current owner was appointed
  * @param former the owner before this one; null if there was none
- * @param isHandedOver whether the former owner itself moved the volume here, when it had drained
- *     what it admitted; if not, the volume was taken from it, whatever it was doing
+ * @param isHandedOver whether the former owner itself moved the volume here, after draining its
+ *     admitted I/O; otherwise it was a takeover
  * @param anyHostLun the LUN under which every host sees it, or -1 if only mapped hosts do
- * @param reservations who may do what with it
- * @param traits what its data does not depend on
- * @param key what its data is encrypted with, and that of its clones; without it, it is not
+ * @param reservations its reservations and write protection @param traits attributes that its data
+ *     does not depend on @param key the encryption key of its data and its clones' data; empty if
+ *     unencrypted
  */
 public record VolumeRecord(
         VolumeId id,
@@ -95,8 +95,8 @@ public record VolumeRecord(
     }
 
     /**
-     * The same volume in another pool. It has its owner at the next access epoch: that one takes it
-     * over there as any other would.
+     * The volume in another pool, at the next access epoch, so that its owner takes it over there
+     * like a new owner.
      *
      * @param first the oldest of its layers there
      */
@@ -122,7 +122,7 @@ public record VolumeRecord(
         return next.done();
     }
 
-    /** Layers of which nothing is seen that lies beyond the end of the volume. */
+    /** The spans, truncated at the end of the volume. */
     public List<LayerSpan> within(List<LayerSpan> spans) {
         int block = (int) (bytes % chunkBytes) / Sizes.BLOCK_BYTES;
         return spans.stream().map(span -> span.until(bytes / chunkBytes, block)).toList();
@@ -135,7 +135,6 @@ public record VolumeRecord(
         return next.done();
     }
 
-    /** Whether no host sees it, and it is to be deleted. */
     public boolean isTrashed() {
         return traits.trashed().isPresent();
     }
@@ -147,7 +146,7 @@ public record VolumeRecord(
         return next.done();
     }
 
-    /** The same volume, its key sealed another time. */
+    /** The same volume with its key resealed. */
     public VolumeRecord with(Sealed sealed) {
         Draft next = new Draft(this);
         next.key = Optional.of(sealed);
@@ -175,7 +174,7 @@ public record VolumeRecord(
         return next.done();
     }
 
-    /** A copy that is being changed. */
+    /** A mutable copy. */
     private static final class Draft {
         VolumeId id;
         String name;

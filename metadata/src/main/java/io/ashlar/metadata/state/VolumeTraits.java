@@ -6,12 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is said of a volume that its data does not depend on.
+ * Attributes of a volume that its data does not depend on.
  *
- * @param labels an operator's own, by key
- * @param trashed present while it is in the trash: no host sees it, and its data stays
- * @param durability what is promised when a write is acknowledged; more can be promised later, not
- *     less
+ * @param labels set by operators, by key
+ * @param trashed present while it is in the trash, unmapped but with its data
+ * @param durability the guarantee behind an acknowledged write; it can only be increased
  */
 public record VolumeTraits(
         SortedMap<String, String> labels, Optional<Trashed> trashed, Durability durability) {
@@ -19,14 +18,14 @@ public record VolumeTraits(
             new VolumeTraits(Collections.emptySortedMap(), Optional.empty(), Durability.SYNC);
 
     /**
-     * A volume's time in the trash.
+     * A volume's state in the trash.
      *
-     * @param millis since 1970, when it was put there, by the wall clock of the node that was
-     *     asked: for people
-     * @param anyHostLun the LUN under which every host saw it, or -1
-     * @param leftMillis how much longer it stays at least, as of when that was last counted
-     * @param hosts to which it was mapped, with its LUN there
-     * @param groups the same of host groups
+     * @param millis since 1970, when it was trashed, by the wall clock of the node that received
+     *     the request; for display
+     * @param anyHostLun the LUN under which it was mapped to every host, or -1
+     * @param leftMillis its minimum remaining time, as of the last checkpoint
+     * @param hosts its former mappings to hosts, with their LUNs
+     * @param groups its former mappings to host groups
      */
     public record Trashed(
             long millis,
@@ -39,7 +38,6 @@ public record VolumeTraits(
             groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
         }
 
-        /** The same with less time left. */
         public Trashed withLeft(long newLeftMillis) {
             return new Trashed(millis, anyHostLun, newLeftMillis, hosts, groups);
         }

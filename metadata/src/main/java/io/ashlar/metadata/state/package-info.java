@@ -1,6 +1,6 @@
 /**
- * What the cluster knows: {@link io.ashlar.metadata.state.ControlState} at one index of the log,
- * the records that it is made of, and questions about them. Immutable; only commands change it.
+ * The control state: {@link io.ashlar.metadata.state.ControlState} at one index of the log, its
+ * records, and queries over them. Immutable; only commands change it.
  */
 @NullMarked
 package io.ashlar.metadata.state;

@@ -12,29 +12,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's waits for read barriers. Whoever waits shares the questions to the leader: when a
- * pool is deleted all of its groups ask at the same moment, on every node, and a leader that is
- * slow would never answer if each of them asked by itself, again and again.
+ * Batches this node's read barriers into shared read index requests. When a pool is deleted, all
+ * its groups need a barrier at the same moment on every node, and a slow leader would never catch
+ * up if each sent and retried its own request.
  *
- * <p>A question answers all who waited when it was asked. While it has no answer another one goes
- * beside it now and then: a leader that is gone answers none, and its heir all.
+ * <p>A request serves all callers that were waiting when it was sent. While it is unanswered,
+ * another is sent periodically, because a dead leader answers none and its successor all.
  *
- * <p>Safe for use by any thread; nothing is called while the lock is held.
+ * <p>Thread-safe; no callback runs while the lock is held.
  */
 public final class ReadBarriers implements AutoCloseable {
-    /** After so long a wait has failed. */
+    /** Timeout of a barrier. */
     static final Duration GIVE_UP = Duration.ofSeconds(5);
 
-    /** After so long a question is no longer counted on, and another one goes beside it. */
+    /** After this time a request counts as late, and another one is sent. */
     static final long RETRY_MILLIS = 100;
 
     private static final Duration QUESTION = Duration.ofSeconds(2);
 
-    /** Who comes while so many are under way waits until one is answered, or counted on no more. */
+    /** Maximum requests in flight; further callers wait until one is answered or late. */
     private static final int QUESTIONS_MAX = 2;
 
     private static final class Question {
-        /** Answers the waits up to this number. */
+        /** Serves the callers up to this number. */
         final long covers;
 
         boolean isCountedOn = true;
@@ -49,7 +49,7 @@ public final class ReadBarriers implements AutoCloseable {
     private final Submissions.Timer timer;
     private final Object lock = new Object();
 
-    /** Who waits, in the order in which they came. */
+    /** The waiting callers, in arrival order. */
     private final TreeMap<Long, Consumer<Long>> waiting = new TreeMap<>();
 
     private long newest;
@@ -58,8 +58,8 @@ public final class ReadBarriers implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * @param engine asks the leader, within so long
-     * @param viewIndex of what this node has applied
+     * @param engine requests a read index, with a timeout
+     * @param viewIndex the index that this node has applied
      */
     public ReadBarriers(
             Function<Duration, CompletableFuture<Void>> engine,
@@ -97,7 +97,7 @@ public final class ReadBarriers implements AutoCloseable {
         }
     }
 
-    /** Under the lock. The index that the leader gives is newer than all who wait now. */
+    /** Call with the lock held. The leader's read index will be newer than every current caller. */
     private Question next() {
         Question question = new Question(newest);
         last = question;
@@ -117,8 +117,8 @@ public final class ReadBarriers implements AutoCloseable {
     }
 
     /**
-     * The index given is that of the view: what the engine has in its log for itself moves the read
-     * index, not the state.
+     * Callers get the view's index, because the engine's own entries advance the read index but not
+     * the state.
      */
     private void answer(long covers) {
         long index = viewIndex.getAsLong();
@@ -131,7 +131,9 @@ public final class ReadBarriers implements AutoCloseable {
         answered.forEach(told -> told.accept(index));
     }
 
-    /** It was answered, or is late. Somebody may wait whom no other question will answer soon. */
+    /**
+     * A request was answered or is late. Sends another if a caller is not covered by a pending one.
+     */
     private void end(Question question) {
         Question following;
         synchronized (lock) {
@@ -162,7 +164,7 @@ public final class ReadBarriers implements AutoCloseable {
         }
     }
 
-    /** Everybody who waits, or will ask, hears that there is no answer. */
+    /** Fails all current and future barriers. */
     @Override
     public void close() {
         List<Consumer<Long>> left;

@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * This node's commands from when they are submitted until their outcome is known.
  *
  * <p>Commands that arrive together share an entry of the log, so one fsync and one round trip serve
- * them all. An entry that the engine could not place is proposed again, with the same sequences;
- * the state machine applies each once. Outcomes come from applying the log on this very node, never
- * from the leader's answer; so the node's view has reached an outcome when it is told.
+ * them all. An entry whose proposal failed is proposed again, with the same sequences; the state
+ * machine applies each once. Outcomes come from applying the log on this very node, never from the
+ * leader's answer; so the node's view has reached an outcome when it is reported.
  *
- * <p>A command whose outcome is not known in time is given up: {@code settledBelow} of the next one
- * says so, and from then on it can no longer be applied.
+ * <p>A command whose outcome is not known in time is abandoned: {@code settledBelow} of the next
+ * one says so, and from then on it can no longer be applied.
  *
- * <p>Safe for use by any thread; nothing is called while the lock is held but the engine.
+ * <p>Safe for use by any thread; only the engine is called while the lock is held.
  */
 public final class Submissions implements AutoCloseable {
     /** Commands that wait for a sequence. */
@@ -81,9 +81,8 @@ public final class Submissions implements AutoCloseable {
     }
 
     /**
-     * @param client drawn for this process
-     * @param viewIndex of what this node has applied
-     * @param timer for retries and giving up
+     * @param client this process's random client id @param viewIndex the index that this node has
+     *     applied @param timer for retries and timeouts
      */
     public Submissions(
             UUID client,
@@ -103,7 +102,7 @@ public final class Submissions implements AutoCloseable {
                 new Pending(command, outcome -> executor.execute(() -> done.accept(outcome)));
         String refusal = null;
         try {
-            // What no node could read would hold up all that shares its entry.
+            // An undecodable command would block all others in its entry.
             EntryCodec.read(
                     Unpooled.wrappedBuffer(
                             encode(List.of(new Envelope(client, 1, 1, 0, command)))));
@@ -182,7 +181,7 @@ public final class Submissions implements AutoCloseable {
                 pending -> pending.done.accept(new Outcome.Unknown("this node is shutting down")));
     }
 
-    /** Proposes what waits, as far as limits allow. */
+    /** Proposes the waiting commands, as far as the limits allow. */
     private void pump() {
         synchronized (lock) {
             while (!isClosed && entriesInFlight < ENTRIES_IN_FLIGHT_MAX) {
@@ -275,7 +274,7 @@ public final class Submissions implements AutoCloseable {
         pump();
     }
 
-    /** Whether it was not finished before. Under the lock. */
+    /** Marks it as finished, and returns whether it was not already. Call with the lock held. */
     private boolean finish(Pending pending) {
         if (pending.isDone) {
             return false;

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The newest state of this node, and those who watch it. A watcher gets states in order and never
- * two at once; one that is slow skips what came meanwhile. Published by one thread, read by any.
+ * The newest state of this node, and its watchers. A watcher gets states in order and one at a
+ * time; a slow one skips intermediate states. Published by one thread, read by any.
  */
 public final class Watchers {
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
@@ -19,7 +19,7 @@ public final class Watchers {
         return state;
     }
 
-    /** Shows a state to all. Indexes never go back. */
+    /** Publishes a state. Indexes never go back. */
     public void publish(ControlState newer) {
         state = newer;
         for (Watch watch : watches) {

@@ -1,4 +1,4 @@
-/** A node's commands on their way to the log, and its watchers of what comes out. */
+/** Submits a node's commands and read barriers, and notifies its watchers. */
 @NullMarked
 package io.ashlar.metadata.submission;
 

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * What was changed by the administration interface, within commands and snapshots.
+ * The audit log and the idempotency keys, within commands and snapshots.
  *
  * <pre>
  * entries of the audit log, 4; then for each:
@@ -26,7 +26,7 @@ final class AdministrationCodec {
     private static final int ENTRY_BYTES_MIN = 26;
     private static final int REQUEST_BYTES_MIN = 26;
 
-    /** Of UTF-8, for as many letters as an answer may have. */
+    /** The UTF-8 size of the longest response. */
     private static final int ANSWER_BYTES_MAX = 3 * Limits.ANSWER_MAX;
 
     /** Commands of one request; above what any needs. */

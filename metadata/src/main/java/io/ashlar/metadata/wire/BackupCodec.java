@@ -53,7 +53,7 @@ public final class BackupCodec {
     }
 
     /**
-     * @throws WireFormatException for damage, and for a version that this build does not know
+     * @throws WireFormatException for corruption, and for a version that this build does not know
      */
     public static StateBackup readBackup(ByteBuf in) {
         return BACKUP.read(
@@ -94,7 +94,7 @@ public final class BackupCodec {
     }
 
     /**
-     * @throws WireFormatException for damage, and for a version that this build does not know
+     * @throws WireFormatException for corruption, and for a version that this build does not know
      */
     public static Survey readSurvey(ByteBuf in) {
         return SURVEY.read(

@@ -53,7 +53,7 @@ final class CommandCodec {
     private static final int SET_NODE = 24;
     private static final int REPLACE_NODE = 25;
 
-    /** The same with explicit ALUA on one side or both, which older versions do not know. */
+    /** With explicit ALUA in the expected or the new settings; unknown to older versions. */
     private static final int CHANGE_SETTINGS_AND_ALUA = 26;
 
     private static final int GROW_VOLUME = 28;
@@ -73,7 +73,7 @@ final class CommandCodec {
     private static final int RESTORE_VOLUME = 60;
     private static final int PURGE_VOLUME = 61;
 
-    /** The same with another time in the trash than the first version's on one side or both. */
+    /** With a non-default trash time in the expected or the new settings. */
     private static final int CHANGE_SETTINGS_AND_TRASH = 62;
 
     private static final int TAKE_SNAPSHOTS = 40;
@@ -104,7 +104,7 @@ final class CommandCodec {
 
     private static final int SHRINK_VOLUME = 86;
 
-    /** The same as {@link #TAKE_COPY_POINT} with a sealed key, which older versions do not know. */
+    /** Like {@link #TAKE_COPY_POINT} with a sealed key, which older versions do not know. */
     private static final int TAKE_SEALED_COPY_POINT = 87;
 
     private static final int CREATE_REPLICATED_VOLUME = 88;
@@ -112,7 +112,7 @@ final class CommandCodec {
     private static final int FREEZE_FOR_MOVE = 90;
     private static final int FINISH_LAYER = 91;
 
-    /** The same as {@link #CREATE_POOL} with a compression, which older versions do not know. */
+    /** Like {@link #CREATE_POOL} with a compression, which older versions do not know. */
     private static final int CREATE_COMPRESSED_POOL = 92;
 
     private static final int COMPRESS_POOL = 93;
@@ -123,14 +123,14 @@ final class CommandCodec {
 
     private static final int AGE_TRASH = 96;
 
-    /** The same as {@link #CHANGE_SNAPSHOT} without all of it, which older versions do not know. */
+    /** Like {@link #CHANGE_SNAPSHOT} with optional fields; unknown to older versions. */
     private static final int CHANGE_PART_OF_SNAPSHOT = 97;
 
     private static final int MAP_TO_EVERY_HOST = 98;
     private static final int UNMAP_FROM_EVERY_HOST = 99;
     private static final int RETURN_NODE = 100;
 
-    /** The same with an address for NVMe, which older versions do not know. */
+    /** With an NVMe address; unknown to older versions. */
     private static final int REGISTER_NODE_WITH_NVME = 101;
 
     private static final int RETURN_NODE_WITH_NVME = 102;
@@ -872,7 +872,7 @@ final class CommandCodec {
         };
     }
 
-    /** No request is within another one: a few bytes of them could exhaust the stack. */
+    /** Requests must not nest: a small entry could otherwise exhaust the stack. */
     private static Command readAdminister(ByteBuf in, boolean hasToken) {
         AdminRequest request = AdministrationCodec.readRequest(in, hasToken);
         Wire.need(in, 1);

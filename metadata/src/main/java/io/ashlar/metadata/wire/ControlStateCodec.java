@@ -52,7 +52,7 @@ final class ControlStateCodec {
     private static final int HOST_BYTES_MIN = 2;
     private static final int MAPPING_BYTES_MIN = 14;
 
-    /** The first version that ends with what nodes and hosts have for NVMe. */
+    /** The first version with NVMe addresses of nodes and NQNs of hosts. */
     private static final int VERSION_WITH_NVME = 19;
 
     /** The first version with API tokens, also in the audit log, and the keys of nodes. */
@@ -84,7 +84,7 @@ final class ControlStateCodec {
 
     private ControlStateCodec() {}
 
-    /** What is newer than the baseline is written only if {@code state.versions()} allows it. */
+    /** Fields newer than the baseline are written only if {@code state.versions()} allows it. */
     static void write(ByteBuf out, ControlState state) {
         out.writeLong(state.index());
         Wire.writeUuid(out, state.clusterId());
@@ -261,7 +261,7 @@ final class ControlStateCodec {
         }
     }
 
-    /** What is mapped to hosts themselves; their groups' mappings come with the groups. */
+    /** The hosts' own mappings; those of groups are read with the groups. */
     private static TreeMap<String, SortedMap<Integer, Mapping>> readMappings(ByteBuf in) {
         TreeMap<String, SortedMap<Integer, Mapping>> mappings = new TreeMap<>();
         for (int i = Wire.readCount(in, Limits.HOSTS_MAX, 4 + MAPPING_BYTES_MIN); i > 0; i--) {
@@ -340,7 +340,7 @@ final class ControlStateCodec {
         out.writeInt(volume.anyHostLun());
     }
 
-    /** How its owner became so. */
+    /** How the current owner was appointed. */
     private static int change(VolumeRecord volume) {
         if (volume.former() == null) {
             return CREATED;

@@ -63,7 +63,7 @@ final class CopyPointCodec {
                 : new CopyPointKey.Clear(Fields.readSecret(in));
     }
 
-    /** Gives the volumes that are named their copy points. */
+    /** Adds the copy points to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);

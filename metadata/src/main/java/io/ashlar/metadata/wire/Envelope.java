@@ -4,9 +4,9 @@ import io.ashlar.metadata.command.Command;
 import java.util.UUID;
 
 /**
- * A command on its way to the state machine, with what it takes to apply it at most once.
+ * A command with the identifiers that ensure it is applied at most once. @param client the random
+ * id of the client's process
  *
- * @param client drawn by a client when it started
  * @param sequence of the command within the client, from 1; a repeat has the same
  * @param settledBelow the client waits for no outcome of sequences below this one any more, and
  *     will not repeat them; at most {@code sequence}

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 final class Fields {
     /**
      * Bytes of any text. Above what commands allow, so that a bad name is rejected with a message
-     * rather than refused as damage.
+     * rather than treated as corruption.
      */
     static final int TEXT_BYTES_MAX = 1024;
 
@@ -119,7 +119,7 @@ final class Fields {
         return new Mapping(readText(in), readVolume(in), Wire.readInt(in));
     }
 
-    /** A byte: no secrets, the host's, or both; then they, each as a length of two bytes and it. */
+    /** One byte: no secrets, the host's, or both; then each secret, with a length of two bytes. */
     static void writeChap(ByteBuf out, Optional<ChapSecrets> chap) {
         if (chap.isEmpty()) {
             out.writeByte(NO_CHAP);
@@ -233,7 +233,9 @@ final class Fields {
     /** As for texts: a list too long is rejected by the state machine, one far too long refused. */
     private static final int DEVICES_MAX = 16 * Limits.DEVICES_PER_NODE_MAX;
 
-    /** For sets and maps: an element twice means damage, and would not encode as it was. */
+    /**
+     * For sets and maps: a duplicate means corruption, and would not re-encode to the same bytes.
+     */
     static <T> void addNew(java.util.Set<T> set, T element) {
         if (!set.add(element)) {
             throw new WireFormatException(element + " is there twice");

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What stands around each of the module's formats. This layout is the same in every version, so
- * that any version can tell damage from novelty. Big-endian:
+ * The frame around each of the module's formats. Its layout is the same in every version, so that
+ * any build can distinguish corruption from a newer version. Big-endian:
  *
  * <pre>
  *  0  magic, 4 letters that name the format
@@ -52,7 +52,7 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
         write(out, version, body);
     }
 
-    /** The same for a body that may be of an older version. */
+    /** As above, for a body that may be of an older version. */
     void write(ByteBuf out, int bodyVersion, Consumer<ByteBuf> body) {
         int start = out.writerIndex();
         out.writeInt(magic).writeShort(bodyVersion).writeShort(0).writeLong(0);
@@ -70,8 +70,7 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
     /**
      * Reads one frame; all of its body must be used.
      *
-     * @throws WireFormatException for damage, and by name for a version that this build does not
-     *     know
+     * @throws WireFormatException for corruption, and for a version that this build does not know
      */
     <T> T read(ByteBuf in, Function<ByteBuf, T> body) {
         return read(in, (slice, _) -> body.apply(slice));
@@ -86,7 +85,7 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
         T read(ByteBuf in, int version);
     }
 
-    /** The same for a format that has older versions. */
+    /** As above, for a format that has older versions. */
     <T> T read(ByteBuf in, Body<T> body) {
         Wire.need(in, HEADER_BYTES);
         int start = in.readerIndex();
@@ -121,7 +120,7 @@ public record Frame(int magic, String name, int oldest, int version, int bodyByt
         try {
             value = body.read(slice, found);
         } catch (IllegalArgumentException e) {
-            // The ids' own checks of range.
+            // A range check of an id has failed.
             throw new WireFormatException(name + ": " + e.getMessage());
         }
         if (slice.isReadable()) {

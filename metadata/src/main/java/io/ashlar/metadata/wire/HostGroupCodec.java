@@ -16,8 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Host groups within a snapshot. What their hosts see by them is not written, but follows from
- * them.
+ * Host groups within a snapshot. Their hosts' mappings are derived, not stored.
  *
  * <pre>
  * groups, 4; then for each:

@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 
 /**
- * Whose metadata directory it is.
+ * The identity file of a metadata directory.
  *
  * <pre>
  * clusterId, 16 bytes; node, 2; bootId, 16; isInUse, 1
@@ -19,7 +19,7 @@ public final class IdentityCodec {
     private IdentityCodec() {}
 
     /**
-     * What is said of a directory.
+     * The contents of the file.
      *
      * @param clusterId its cluster
      * @param node its node

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 
 /**
  * Layers and snapshots of volumes, within a snapshot of the control state and within commands. Only
- * volumes that have ever had a snapshot, or are clones, are named; the newest layer stands with the
- * volume.
+ * volumes that have ever had a snapshot, or are clones, are named; the newest layer is stored with
+ * the volume.
  *
  * <pre>
  * volumes, 4; then for each:
@@ -69,7 +69,7 @@ final class LayersCodec {
         }
     }
 
-    /** Gives the volumes that are named their layers. */
+    /** Adds the layers to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         int left = Limits.SNAPSHOTS_MAX;
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {

@@ -16,7 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What hosts and nodes have for NVMe, within commands and snapshots.
+ * NVMe addresses, NQNs and controller ranges, within commands and snapshots.
  *
  * <pre>
  * node     as in Fields; its address for NVMe, text
@@ -51,7 +51,7 @@ final class NvmeCodec {
         }
     }
 
-    /** Gives the nodes what they have. */
+    /** Adds the NVMe addresses to {@code nodes}. */
     static void readNodes(ByteBuf in, Map<NodeId, NodeRecord> nodes) {
         for (int i = Wire.readCount(in, Limits.NODES_MAX, NODE_BYTES_MIN); i > 0; i--) {
             NodeId id = Fields.readNode(in);

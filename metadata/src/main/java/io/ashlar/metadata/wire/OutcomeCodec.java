@@ -5,7 +5,7 @@ import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.netty.buffer.ByteBuf;
 
-/** Outcomes, within snapshots. An outcome that nobody knows is never stored. */
+/** Outcomes, within snapshots. An unknown outcome is never stored. */
 final class OutcomeCodec {
     private static final int APPLIED = 1;
     private static final int REJECTED = 2;

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What cluster keys have sealed, within commands and snapshots.
+ * Sealed secrets, within commands and snapshots.
  *
  * <pre>
  * sealed   key id, 8; bytes, 4, and they
@@ -108,7 +108,7 @@ final class SealedCodec {
         }
     }
 
-    /** Gives the hosts what they have. */
+    /** Adds the CHAP secrets to {@code hosts}. */
     static void readHosts(ByteBuf in, Map<String, HostRecord> hosts) {
         for (int i = Wire.readCount(in, Limits.HOSTS_MAX, HOST_BYTES_MIN); i > 0; i--) {
             String name = Fields.readText(in);
@@ -129,7 +129,7 @@ final class SealedCodec {
         }
     }
 
-    /** Gives the volumes what they have. */
+    /** Adds the keys to {@code volumes}. */
     static void readVolumes(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, VOLUME_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 
 /**
- * What a snapshot says of the clients' sessions.
+ * The client sessions in a snapshot.
  *
  * @param forgottenIndex no session that was forgotten had been used after this log index
  * @param sessions by client

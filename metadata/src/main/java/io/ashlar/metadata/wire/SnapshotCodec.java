@@ -25,7 +25,7 @@ public final class SnapshotCodec {
     /** Sessions that are remembered. */
     public static final int SESSIONS_MAX = 1024;
 
-    /** Results of one session that are remembered; so many sequences a client has under way. */
+    /** Results kept per session, which also limits a client's commands in flight. */
     public static final int RESULTS_MAX = 256;
 
     /** Bytes of one snapshot, frame included. */

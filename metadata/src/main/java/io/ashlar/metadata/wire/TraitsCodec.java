@@ -182,7 +182,7 @@ final class TraitsCodec {
         return luns;
     }
 
-    /** Gives the volumes what they have. */
+    /** Adds the traits to {@code volumes}. */
     static void read(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {
         for (int i = Wire.readCount(in, Limits.VOLUMES_MAX, TRAITS_BYTES_MIN); i > 0; i--) {
             VolumeId id = Fields.readVolume(in);

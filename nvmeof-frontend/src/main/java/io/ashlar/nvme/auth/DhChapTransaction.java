@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   controller             Challenge       Success1
  * </pre>
  *
- * A wrong message is answered with Failure1; the host gives up with Failure2.
+ * A wrong message is answered with Failure1; the host aborts with Failure2.
  */
 public final class DhChapTransaction {
     /** Type, identifier and transaction, which every message begins with, and two more bytes. */
@@ -71,7 +71,7 @@ public final class DhChapTransaction {
 
     private static final byte[] NONE = {};
 
-    /** Which message comes next, or how it has ended. */
+    /** The next expected message, or the outcome. */
     public enum State {
         NEGOTIATE,
         CHALLENGE,
@@ -127,7 +127,7 @@ public final class DhChapTransaction {
         return problem;
     }
 
-    /** Takes a message of the host, of at least {@link #MESSAGE_BYTES_MIN}. */
+    /** Handles a message from the host, of at least {@link #MESSAGE_BYTES_MIN}. */
     public void accept(byte[] message) {
         ByteBuffer in = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
         int kind = kind(message);

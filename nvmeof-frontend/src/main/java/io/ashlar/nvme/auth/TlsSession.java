@@ -107,7 +107,7 @@ public final class TlsSession {
     }
 
     /**
-     * Takes what was read from the socket; borrows it.
+     * Decrypts bytes read from the socket; the caller releases the buffer.
      *
      * @return the plaintext of the records that it completes, which the caller releases
      * @throws IOException if the session has failed; {@link #output} has the alert
@@ -186,7 +186,7 @@ public final class TlsSession {
         }
     }
 
-    /** Takes what is to be written to the socket; null if there is nothing. */
+    /** Returns the pending output for the socket; null if there is nothing. */
     public @Nullable ByteBuf output(ByteBufAllocator allocator) {
         int length = protocol.getAvailableOutputBytes();
         if (length == 0) {
@@ -253,7 +253,7 @@ public final class TlsSession {
             return super.getSelectedCipherSuite();
         }
 
-        /** Asked only of a handshake without a pre-shared key. */
+        /** Called only for a handshake without a pre-shared key. */
         @Override
         public TlsCredentials getCredentials() throws IOException {
             throw unknownIdentity();

@@ -6,8 +6,7 @@ import java.util.List;
 /**
  * Asymmetric Namespace Access log page, base specification section 5.16.1.13.
  *
- * @param changes how often it has changed
- * @param groups by rising id
+ * @param changes change count @param groups in ascending id order
  */
 public record AnaLog(long changes, List<Group> groups) {
     private static final int HEADER_BYTES = 16;
@@ -19,7 +18,7 @@ public record AnaLog(long changes, List<Group> groups) {
                     + GROUP_BYTES * IdentifyController.ANA_GROUPS_MAX
                     + 4 * IdentifyController.NAMESPACES_MAX;
 
-    /** How namespaces are reached by the controller that is asked. */
+    /** The ANA state of a group, as seen through this controller. */
     public enum State {
         OPTIMIZED(1),
         NON_OPTIMIZED(2),
@@ -35,8 +34,7 @@ public record AnaLog(long changes, List<Group> groups) {
     /**
      * Namespaces that share their states.
      *
-     * @param changes how often it has changed
-     * @param namespaces by rising id
+     * @param changes change count @param namespaces in ascending id order
      */
     public record Group(int id, long changes, State state, List<Integer> namespaces) {}
 

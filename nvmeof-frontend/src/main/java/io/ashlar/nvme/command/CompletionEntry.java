@@ -6,10 +6,9 @@ import io.netty.buffer.ByteBuf;
  * Completion queue entry, base specification section 3.3.3.2. Over Fabrics there are neither queue
  * identifier nor phase tag.
  *
- * @param result what the command gives beside its data
- * @param head SQHD: how far the submission queue is used up
+ * @param result command-specific dwords 0 and 1 @param head SQHD, the submission queue head
  * @param commandId the command
- * @param status as {@link Status} has it
+ * @param status a {@link Status} constant
  */
 public record CompletionEntry(long result, int head, int commandId, int status) {
     public static final int BYTES = 16;
@@ -17,7 +16,7 @@ public record CompletionEntry(long result, int head, int commandId, int status) 
     private static final int COMMAND_ID = 12;
     private static final int STATUS = 14;
 
-    /** Writes where all is zero. */
+    /** The destination must be zeroed. */
     public void encode(ByteBuf out, int at) {
         out.setLongLE(at, result).setShortLE(at + SQHD, head);
         out.setShortLE(at + COMMAND_ID, commandId).setShortLE(at + STATUS, status << 1);

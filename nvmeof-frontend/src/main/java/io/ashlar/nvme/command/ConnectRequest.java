@@ -14,11 +14,11 @@ import java.util.HexFormat;
  * @param format of the request; only 0 is known
  * @param queueId 0 is the admin queue
  * @param queueEntries SQSIZE, counted from 1 here
- * @param hasFlowControl whether the host wants to be told how far the submission queue is used up
+ * @param hasFlowControl whether the host wants SQHD in completions
  * @param keepAliveMillis KATO; 0 for none
  * @param hostId 16 bytes in hexadecimal
  * @param controllerId {@link #ANY_CONTROLLER} for the admin queue
- * @param subsystem NQN of what is connected to
+ * @param subsystem NQN of the subsystem
  * @param host NQN of the host
  */
 public record ConnectRequest(
@@ -37,7 +37,7 @@ public record ConnectRequest(
     /** The controller is to be chosen by the subsystem. */
     public static final int ANY_CONTROLLER = 0xFFFF;
 
-    // Where a wrong parameter is, as the answer tells it.
+    // Parameter offsets, as reported in a failed Connect response.
     public static final int QUEUE_ID = 42;
     public static final int QUEUE_SIZE = 44;
     public static final int HOST_ID = 0;
@@ -49,7 +49,7 @@ public record ConnectRequest(
     private static final int NQN_BYTES_MAX = 223;
     private static final int NO_FLOW_CONTROL = 0x04;
 
-    /** A parameter that makes no sense. */
+    /** An invalid parameter. */
     public static final class InvalidException extends RuntimeException {
         private static final long serialVersionUID = 1L;
         private final int offset;
@@ -59,7 +59,7 @@ public record ConnectRequest(
             this.offset = offset;
         }
 
-        /** Where in the data it is. */
+        /** The parameter's offset in the data. */
         public int offset() {
             return offset;
         }
@@ -67,7 +67,7 @@ public record ConnectRequest(
 
     /**
      * @param data {@value #DATA_BYTES} bytes
-     * @throws InvalidException if a name is none
+     * @throws InvalidException if an NQN is invalid
      */
     public static ConnectRequest decode(SubmissionEntry entry, byte[] data) {
         ByteBuf in = Unpooled.wrappedBuffer(data);
@@ -109,7 +109,7 @@ public record ConnectRequest(
                 return name;
             }
         } catch (CharacterCodingException e) {
-            // no name either
+            // invalid UTF-8 is reported below
         }
         throw new InvalidException(at, "no NVMe qualified name of at most 223 bytes");
     }

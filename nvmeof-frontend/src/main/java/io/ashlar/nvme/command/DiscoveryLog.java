@@ -7,9 +7,9 @@ import java.util.List;
  * Discovery log page, base specification section 5.16.1.23: the ports by which a subsystem is
  * reached.
  *
- * @param generation another one whenever the rest changes
+ * @param generation changes with the contents
  * @param subsystem NQN of all entries
- * @param needsTls whether the host that asks must connect with TLS
+ * @param needsTls whether the requesting host must connect with TLS
  */
 public record DiscoveryLog(long generation, String subsystem, List<Port> ports, boolean needsTls) {
     /** Length of the header, and of each entry. */
@@ -21,8 +21,8 @@ public record DiscoveryLog(long generation, String subsystem, List<Port> ports, 
     private static final int NVM_SUBSYSTEM = 2;
 
     /**
-     * The host may do without flow control of its queues. That no secure channel is needed is not
-     * said: nvme-cli 2.3 would ask for one then.
+     * Disabling SQ flow control is supported. The secure channel field stays "not specified": with
+     * "not required", nvme-cli 2.3 would request one.
      */
     private static final int REQUIREMENTS = 1 << 2;
 

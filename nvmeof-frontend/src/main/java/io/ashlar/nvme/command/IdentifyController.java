@@ -26,7 +26,7 @@ public record IdentifyController(
     /** Version 2.0 of the base specification. */
     public static final int VERSION = 0x0002_0000;
 
-    /** Greatest NSID; volumes beyond it are not shown. */
+    /** Greatest NSID; volumes beyond it are not exposed. */
     public static final int NAMESPACE_ID_MAX = 0xFF_FFFF;
 
     /** Most namespaces that one host sees. */
@@ -79,7 +79,7 @@ public record IdentifyController(
     private static final int FUSED_COMPARE_AND_WRITE = 1;
     private static final int COPY_FORMAT_0 = 1;
 
-    /** Namespaces say themselves if they have no cache; a flush is of one namespace. */
+    /** Each namespace reports whether it has a cache; a flush applies to one namespace. */
     private static final int VOLATILE_CACHE = 1 | 2 << 1;
 
     /** Any alignment; data in the capsule by offset, other data by the transport. */

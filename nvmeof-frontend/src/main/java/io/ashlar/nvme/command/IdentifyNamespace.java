@@ -5,15 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * What Identify tells of a namespace, in the structures that there are for it.
+ * The Identify data structures of a namespace.
  *
- * @param blocks how many logical blocks it has
- * @param blockBytes of one, a power of two
- * @param identity the same by every controller, for ever
+ * @param blocks number of logical blocks
+ * @param blockBytes logical block size, a power of two
+ * @param identity permanent, and the same on every controller
  * @param anaGroup ANAGRPID
- * @param atomicBytes a write that lies in one aligned stretch of so many bytes is one step
- * @param isProtected whether it cannot be written now
- * @param hasCache whether what was answered may be lost until it is flushed
+ * @param atomicBytes a write within one aligned range of this size is atomic
+ * @param isProtected whether it is write-protected
+ * @param hasCache whether completed writes may be lost until a flush
  */
 public record IdentifyNamespace(
         long blocks,
@@ -43,7 +43,7 @@ public record IdentifyNamespace(
     /** Deallocated blocks read as zeros, and Write Zeroes can deallocate. */
     private static final int DEALLOCATED_READS_ZEROS = 0x01 | 0x08;
 
-    /** A company id that is assigned locally, as the volume's SCSI name has it. */
+    /** A locally assigned company id, the same as in the volume's SCSI name. */
     private static final int COMPANY = 0x02_A510;
 
     private static final int UUID_TYPE = 3;
@@ -52,7 +52,7 @@ public record IdentifyNamespace(
     private static final int NO_CACHE = 1 << 5;
     private static final int READY = 1;
 
-    /** Of the NVM command set, its section 4.1.5.1 (CNS 00h). */
+    /** The NVM command set's structure, section 4.1.5.1 (CNS 00h). */
     public Payload encode() {
         int atomicBlocks = Math.min(atomicBytes / blockBytes, 0x1_0000) - 1;
         int physicalBlocks = PHYSICAL_BLOCK_BYTES / blockBytes - 1;
@@ -72,7 +72,7 @@ public record IdentifyNamespace(
         return data.done();
     }
 
-    /** Of any command set, base specification section 5.17.2.7 (CNS 08h). */
+    /** The command set independent structure, base specification section 5.17.2.7 (CNS 08h). */
     public Payload encodeIndependent() {
         return new Structure(BYTES)
                 .u8(0, hasCache ? 0 : NO_CACHE)

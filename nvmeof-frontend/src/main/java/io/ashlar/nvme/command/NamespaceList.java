@@ -10,7 +10,7 @@ public final class NamespaceList {
 
     private NamespaceList() {}
 
-    /** Of Identify: the first ones of these. */
+    /** For Identify: encodes the first {@link #ENTRIES_MAX} ids. */
     public static Payload encode(List<Integer> ids) {
         Structure data = new Structure(4 * ENTRIES_MAX);
         for (int i = 0; i < Math.min(ids.size(), ENTRIES_MAX); i++) {
@@ -19,7 +19,7 @@ public final class NamespaceList {
         return data.done();
     }
 
-    /** Of the log of changed namespaces: where there are too many, it says only that. */
+    /** For the Changed Namespace List log: reports only an overflow if there are too many ids. */
     public static Payload encodeChanged(List<Integer> ids) {
         return encode(ids.size() > ENTRIES_MAX ? List.of(OVERFLOW) : ids);
     }

@@ -27,7 +27,7 @@ public final class Opcodes {
     public static final int RESERVATION_ACQUIRE = 0x11;
     public static final int RESERVATION_RELEASE = 0x15;
 
-    /** All of Fabrics; the type says which, base specification section 6. */
+    /** All Fabrics commands share this opcode and differ by type, base specification section 6. */
     public static final int FABRICS = 0x7F;
 
     public static final int PROPERTY_SET = 0x00;

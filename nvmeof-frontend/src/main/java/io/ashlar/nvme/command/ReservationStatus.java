@@ -20,9 +20,9 @@ public final class ReservationStatus {
     private ReservationStatus() {}
 
     /**
-     * One entry for each registrant. Only that of the host that asks names a controller.
+     * One entry for each registrant. Only the requesting host's entry names a controller.
      *
-     * @param controllerId through which {@code asker} asks
+     * @param controllerId the controller that received the command
      */
     public static Payload encode(ReservationTable table, Nexus asker, int controllerId) {
         int count = table.registrations().size();

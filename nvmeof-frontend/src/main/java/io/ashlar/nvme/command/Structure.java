@@ -40,7 +40,7 @@ final class Structure {
         return this;
     }
 
-    /** ASCII, with blanks behind it; what is too long is cut off. */
+    /** Space-padded ASCII; longer text is truncated. */
     Structure padded(int at, int length, String text) {
         for (int i = 0; i < length; i++) {
             bytes[at + i] = (byte) (i < text.length() ? text.charAt(i) : ' ');
@@ -48,12 +48,12 @@ final class Structure {
         return this;
     }
 
-    /** UTF-8, with zeros behind it; it is shorter than its field. */
+    /** Zero-padded UTF-8; the text must be shorter than its field. */
     Structure text(int at, String text) {
         return bytes(at, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Nothing may be set any more. */
+    /** The structure must not be changed afterwards. */
     Payload done() {
         return Payload.of(bytes);
     }

@@ -68,7 +68,7 @@ public record SubmissionEntry(
         return Integer.toUnsignedLong(dword10) | (long) dword11 << 32;
     }
 
-    /** Of the same: how many blocks; counted from 0 in CDW12. */
+    /** The number of blocks; CDW12 holds it zero-based. */
     public int blocks() {
         return (dword12 & 0xFFFF) + 1;
     }

@@ -14,7 +14,7 @@ final class AdminCommands {
     private static final int STRUCTURE_BYTES = 4096;
     private static final int NVM_COMMAND_SET = 0;
 
-    // What Identify is asked for (CNS).
+    // Identify CNS values.
     private static final int NAMESPACE = 0x00;
     private static final int CONTROLLER = 0x01;
     private static final int ACTIVE_NAMESPACES = 0x02;
@@ -147,8 +147,8 @@ final class AdminCommands {
     // ---- abort
 
     /**
-     * Section 5.1: the answer says whether the command was aborted, and comes when that is certain.
-     * One that still waits for its data goes on, and is "not aborted".
+     * Section 5.1: the completion reports whether the command was aborted, and is sent once that is
+     * certain. A command that is still waiting for data continues and is reported as not aborted.
      */
     private static void abort(Command command) {
         int queueId = command.entry().dword10() & 0xFFFF;

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Asynchronous events, base specification section 5.2: a host leaves requests, and each is answered
- * by one event. An event is told once, until the host has read the log page that it names.
+ * Asynchronous events, base specification section 5.2: a host posts requests, and each event
+ * completes one. An event type is masked after it is reported, until the host has read the log page
+ * that it names.
  *
  * <p>An event also serves as a ping (ADR 28): a host that still uses the controller replaces the
  * request that the event has completed.
@@ -23,7 +24,7 @@ final class AsyncEvents {
     /** A host that leaves a ping unanswered for so long is not pinged until it answers. */
     private static final int PING_SECONDS_MAX = 3;
 
-    /** What a host is told of. */
+    /** The supported events. */
     enum Kind {
         TEMPERATURE(HEALTH_STATUS, 0x01, LogPages.HEALTH, 1),
         NAMESPACES(NOTICE, 0x00, LogPages.CHANGED_NAMESPACES, 8),
@@ -60,7 +61,7 @@ final class AsyncEvents {
     private final List<Runnable> unanswered = new ArrayList<>();
     private int unansweredSeconds;
 
-    /** What the host wants to hear of, as it set it. */
+    /** The Asynchronous Event Configuration that the host has set. */
     int configuration() {
         return configuration;
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authentication Send and Receive of one queue, base specification sections 6.1 and 6.2. A host may
- * authenticate again at any time, with the key that it has then, while its other commands go on. A
- * failure ends the connection. Owned by the controller's shard.
+ * authenticate again at any time, with the key that it has then, while its other commands continue.
+ * A failure ends the connection. Owned by the controller's shard.
  */
 final class Authentication {
     /** SECP, SPSP1 and SPSP0: the upper three bytes of CDW10. */
@@ -48,7 +48,10 @@ final class Authentication {
         return isRequired;
     }
 
-    /** Takes the command if it is for authentication, or has to be refused for lack of it. */
+    /**
+     * Handles an authentication command, and rejects any other while authentication is required.
+     * Returns whether it did either.
+     */
     boolean take(Command command) {
         SubmissionEntry entry = command.entry();
         boolean isFabrics = entry.opcode() == Opcodes.FABRICS;
@@ -68,7 +71,7 @@ final class Authentication {
         return true;
     }
 
-    /** If not, the command has ended. */
+    /** Fails the command if it is invalid. */
     private static boolean isValid(Command command) {
         SubmissionEntry entry = command.entry();
         boolean isValid =

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.PriorityQueue;
 
 /**
- * A queue's commands that their volumes have no room for. NVMe has no status like SCSI's TASK SET
- * FULL that makes every host slow down, so they wait here, in order, and are submitted again with
- * their original stamps. Each volume has its own line, so one at its QoS limit delays no other.
- * Owned by the controller's shard.
+ * A queue's commands that their volumes rejected as overloaded. NVMe has no status like SCSI's TASK
+ * SET FULL that makes every host slow down, so they wait here, in order, and are submitted again
+ * with their original stamps. Each volume has its own queue, so one at its QoS limit delays no
+ * other. Owned by the controller's shard.
  */
 final class Backlog {
     private static final long TICK_NANOS = 20_000_000;
@@ -34,7 +34,7 @@ final class Backlog {
         final PriorityQueue<Attempt> waiting =
                 new PriorityQueue<>(Comparator.comparingLong(Attempt::order));
 
-        /** How many the next tick releases; doubles while none comes back. */
+        /** How many the next tick releases; doubles while none is rejected again. */
         int burst = 1;
     }
 
@@ -57,17 +57,17 @@ final class Backlog {
         return ticks;
     }
 
-    /** Whether a new command must get in line. */
+    /** Whether the volume has a backlog, which a new command must join. */
     boolean hasLine(VolumeId volume) {
         return !lines.isEmpty() && lines.containsKey(volume);
     }
 
-    /** The volume has refused it for lack of room. */
+    /** The volume rejected the command as overloaded. */
     void onOverloaded(VolumeId volume, Attempt attempt) {
         add(volume, attempt).burst = 1;
     }
 
-    /** It has arrived behind others that wait. */
+    /** Queues a new command behind the waiting ones. */
     void append(VolumeId volume, Attempt attempt) {
         add(volume, attempt);
     }
@@ -82,7 +82,7 @@ final class Backlog {
         return line;
     }
 
-    /** A command has left the volume, which makes room for one. */
+    /** A command has completed, so one waiting command can be submitted. */
     void onCompleted(VolumeId volume) {
         if (hasLine(volume)) {
             release(volume, 1);

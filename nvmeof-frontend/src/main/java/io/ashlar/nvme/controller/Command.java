@@ -16,8 +16,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command on its way: gets its data from the host (in the capsule, or by one R2T for all of it;
- * TCP transport section 3.3), runs its I/O, and ends with data and status. Owned by the
+ * One command in progress: receives its data from the host (in the capsule, or by one R2T for all
+ * of it; TCP transport section 3.3), runs its I/O, and ends with data and status. Owned by the
  * controller's shard.
  *
  * <pre>
@@ -40,12 +40,12 @@ final class Command {
     private boolean isTransferring;
     private int transferTag;
 
-    /** What is wrong with the data; 0 if nothing is. */
+    /** The status of an error in the data; 0 if there is none. */
     private int dataStatus;
 
     private @Nullable Runnable afterData;
 
-    /** The end, held back until the host has sent what it was asked for. */
+    /** The completion, deferred until the host has sent the requested data. */
     private @Nullable Runnable ending;
 
     private @Nullable IntConsumer onFailure;
@@ -85,7 +85,7 @@ final class Command {
 
     // ---- data from the host
 
-    /** The command's header is there; {@code area} is what the capsule holds beside it. */
+    /** Handles the command's header; {@code area} is its in-capsule data. */
     void onHeader(DataArea area) {
         int bytes = area.length();
         if (bytes == 0) {
@@ -119,12 +119,12 @@ final class Command {
         }
     }
 
-    /** Needs so much of the host's data, and runs {@code next} when it is there. */
+    /** Receives this many bytes from the host, and then runs {@code next}. */
     void receive(int bytes, Runnable next) {
         receive(bytes, bytes, next);
     }
 
-    /** The same where the host may offer more than is needed. */
+    /** As above, for a host that may offer more data than is needed. */
     void receive(int bytesMin, int bytesMax, Runnable next) {
         long offered = entry.sglLength();
         if (dataStatus != 0) {
@@ -149,9 +149,9 @@ final class Command {
     }
 
     /**
-     * The header of data for this command is there; chooses where the data goes.
+     * Handles a data PDU's header and chooses the destination.
      *
-     * @return what is wrong with it; null if nothing is
+     * @return the error; null if the header is valid
      */
     @Nullable FatalError onDataHeader(H2cDataPdu pdu, DataArea area) {
         if (!isTransferring || pdu.transferTag() != transferTag || pdu.length() != area.length()) {
@@ -207,19 +207,19 @@ final class Command {
         return data;
     }
 
-    /** Called by {@link Credit}: that much is this command's, until it is over. */
+    /** Called by {@link Credit}: the command holds these bytes until it completes. */
     void credited(int bytes) {
         credit += bytes;
     }
 
-    /** Waits for memory for what the host is to get. */
+    /** Waits for memory for the response data. */
     void reserve(int bytes, Runnable next) {
         queue.credit().take(this, bytes, next);
     }
 
     // ---- I/O
 
-    /** Whether an I/O of it is under way below. */
+    /** Whether it has I/O in flight at the volume. */
     boolean isSubmitted() {
         return submitted != NOT_SUBMITTED;
     }
@@ -233,12 +233,12 @@ final class Command {
         return answered;
     }
 
-    /** Whether it has ended so, and the host was told. */
+    /** Whether it completed with the status Command Abort Requested. */
     boolean wasAborted() {
         return endStatus == Status.ABORT_REQUESTED;
     }
 
-    /** Does an I/O; {@code done} runs if it succeeds, else the command ends. */
+    /** Submits an I/O; {@code done} runs on success, and an error fails the command. */
     void submit(IoRequest request, Consumer<IoResult> done) {
         setRunning(true);
         Backlog backlog = queue.backlog();
@@ -310,7 +310,7 @@ final class Command {
         }
     }
 
-    // ---- the end
+    // ---- completion
 
     void succeed() {
         succeed(0);
@@ -320,7 +320,7 @@ final class Command {
         end(() -> queue.complete(entry, Status.SUCCESS, result));
     }
 
-    /** What the host has no room for is left out. */
+    /** Truncates the data to the host's buffer. */
     void succeedWith(Payload data) {
         int bytes = (int) Math.min(data.length(), entry.sglLength());
         end(() -> queue.completeWith(entry, data.slice(0, bytes)));
@@ -350,7 +350,7 @@ final class Command {
             return;
         }
         if (isTransferring) {
-            // the host sends what it was asked for, and uses the id for nothing else before
+            // the host still sends the requested data, and does not reuse the id until then
             afterData = null;
             ending = how;
             return;
@@ -359,7 +359,7 @@ final class Command {
         how.run();
     }
 
-    /** Stops it without a status; what is under way below is not waited for. */
+    /** Stops the command without a status, and without waiting for its I/O in flight. */
     void abandon() {
         if (!over) {
             over = true;

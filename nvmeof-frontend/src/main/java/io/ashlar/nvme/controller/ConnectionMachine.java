@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Life of one NVMe/TCP connection, TCP transport section 3.1, which becomes a queue by the Connect
- * command. Owned by one {@link Shard}, which for an I/O queue is another one from that command on;
- * does no I/O.
+ * State machine of one NVMe/TCP connection, TCP transport section 3.1, which becomes a queue by the
+ * Connect command. Owned by one {@link Shard}, which changes to the controller's shard when an I/O
+ * queue connects; does no I/O.
  *
  * <pre>
  *   OPENED ──ICReq──► INITIALIZED ──Connect──► CONNECTING ──► CONNECTED
@@ -45,18 +45,18 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * A host with a DH-HMAC-CHAP key then has to {@linkplain Authentication authenticate} the queue.
- * Until it has done so on the admin queue, the volumes know nothing of its controller.
+ * Until it has done so on the admin queue, its controller has no association.
  */
 public final class ConnectionMachine implements PduDecoder.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMachine.class);
 
-    /** Where the answer to Connect says that a wrong parameter is in its data. */
+    /** Bit in the Connect response: the invalid parameter is in the data. */
     private static final int IN_DATA = 1 << 16;
 
-    /** ATR: where the answer to Connect says that the host has to authenticate. */
+    /** ATR, the bit in the Connect response that requires authentication. */
     private static final int AUTHENTICATION_REQUIRED = 1 << 17;
 
-    /** How often an I/O queue is looked at on which nothing comes, in seconds. */
+    /** Polling interval for an idle I/O queue, in seconds. */
     private static final int LOOK_SECONDS = 2;
 
     enum State {
@@ -109,7 +109,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         target.limits().transferBytesMax());
     }
 
-    /** Whether it is a queue whose host has authenticated if it must, or over. */
+    /**
+     * Whether the connection is a queue that has passed any required authentication, or is closed.
+     */
     public boolean isPastConnect() {
         return isAdmitted() || state == State.CLOSED;
     }
@@ -119,20 +121,17 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     }
 
     /**
-     * Takes what was read from the socket; borrows it.
+     * Handles bytes read from the socket; the caller releases the buffer.
      *
      * @param queueEmpty whether the read emptied the socket's receive queue
      */
     public void onRead(ByteBuf in, boolean queueEmpty) {
-        // told before the commands are stamped that these bytes hold
+        // report the read before stamping the commands in it
         onReceived(in.readableBytes(), queueEmpty);
         decoder.decode(in);
     }
 
-    /**
-     * So many bytes were read from the socket. With TLS, this and {@link #onPlaintext} take the
-     * place of {@link #onRead}.
-     */
+    /** Reports a socket read. With TLS, this and {@link #onPlaintext} replace {@link #onRead}. */
     public void onReceived(int bytes, boolean queueEmpty) {
         assert shard.isCurrent();
         Queue open = queue;
@@ -148,9 +147,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     }
 
     /**
-     * Takes what TLS has decrypted; borrows it.
+     * Handles decrypted bytes; the caller releases the buffer. @param sessionKey the PSK of the TLS
+     * session
      *
-     * @param sessionKey what the host has authenticated with
      * @param readStamp of the read in which the first of its records began
      */
     public void onPlaintext(ByteBuf in, TlsPsk sessionKey, long readStamp) {
@@ -159,12 +158,12 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         decoder.decode(in);
     }
 
-    /** The transport is gone. */
+    /** The socket is closed. */
     public void onLost(String reason) {
         drop(reason);
     }
 
-    /** What was sent has left; more may follow. */
+    /** The socket is writable again. */
     public void onWritable() {
         if (queue != null) {
             queue.credit().admit();
@@ -211,7 +210,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             }
             case CapsuleCmdPdu(var entry) -> {
                 if (state == State.OPENED || state == State.CONNECTING) {
-                    terminate(FatalError.SEQUENCE_ERROR, 0, "command before the queue is there");
+                    terminate(FatalError.SEQUENCE_ERROR, 0, "command before Connect");
                 } else if (open != null && state == State.CONNECTED) {
                     begin(open, entry, area);
                 }
@@ -223,7 +222,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                                 ? FatalError.INVALID_HEADER_FIELD
                                 : command.onDataHeader(data, area);
                 if (fault != null) {
-                    terminate(fault, 0, "data that nobody has asked for");
+                    terminate(fault, 0, "unsolicited data");
                 }
             }
             case H2cTermReqPdu _ -> area.skip();
@@ -293,7 +292,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         terminate(status, information, reason);
     }
 
-    /** Section 3.5: the host is told what is wrong, and the connection ends. */
+    /** Section 3.5: sends a termination request with the error, and closes the connection. */
     private void terminate(FatalError status, int information, String reason) {
         if (state != State.CLOSED) {
             effects.send(new C2hTermReqPdu(status, information), Payload.of(decoder.headerBytes()));
@@ -301,7 +300,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    // ---- what makes a queue of it
+    // ---- queue setup
 
     private void onInitialize(IcReqPdu request) {
         if (request.version() != 0) {
@@ -369,7 +368,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** Every queue is held to the keys that its host has now. Discovery needs none. */
+    /** Every queue is checked against the host's current keys. Discovery needs none. */
     private void connect(SubmissionEntry entry, ConnectRequest request) {
         String host = request.host();
         boolean isDiscovery = request.subsystem().equals(TargetContext.DISCOVERY);
@@ -437,7 +436,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             refuseData(
                     entry,
                     ConnectRequest.CONTROLLER_ID,
-                    "controllers are made for their hosts, and not chosen");
+                    "only the dynamic controller model is supported");
         } else if (range.isEmpty()) {
             refuse(entry, Status.CONNECT_CONTROLLER_BUSY, 0, "this node has no controller ids");
         } else {
@@ -459,7 +458,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    /** Makes the controller known to the volumes; {@code then} runs unless it ends meanwhile. */
+    /** Creates the controller's association; {@code then} runs unless the controller ends first. */
     private void associate(Controller controller, Runnable then) {
         AssociationId id =
                 new AssociationId(
@@ -519,7 +518,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             ConnectRequest request,
             boolean mustAuthenticate) {
         if (state != State.CONNECTING) {
-            return; // gone meanwhile
+            return; // closed in the meantime
         }
         if (!controller.isOf(request) || controller.isDiscovery()) {
             refuseData(
@@ -584,9 +583,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                 controller.id() | (mustAuthenticate ? AUTHENTICATION_REQUIRED : 0));
     }
 
-    // ---- the end
+    // ---- termination
 
-    /** Ends the connection, with the one line that says why. */
+    /** Closes the connection and logs the reason. */
     private void drop(String reason) {
         if (state == State.CLOSED) {
             return;
@@ -615,7 +614,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         state = next;
     }
 
-    /** The whole diagram. */
+    /** The transitions of the class comment's diagram. */
     static boolean isLegal(State from, State to) {
         return switch (from) {
             case OPENED -> to == State.INITIALIZED || to == State.CLOSED;

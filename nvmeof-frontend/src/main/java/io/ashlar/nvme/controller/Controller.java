@@ -17,13 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a host's admin queue and its I/O queues have in common. It is made when the admin queue is
- * connected, and ends with that; an I/O queue may go before. One for discovery has neither I/O
- * queues nor an association. Owned by the shard of its admin queue, by which all its connections
- * are served.
+ * State shared by a host's admin queue and its I/O queues. It is created when the admin queue
+ * connects and ends when that closes; an I/O queue may close earlier. A discovery controller has
+ * neither I/O queues nor an association. Owned by the shard of its admin queue, which serves all
+ * its connections.
  */
 final class Controller {
-    /** After so many seconds without a command a host that sends no keep-alives is gone. */
+    /** Idle timeout of a discovery controller without keep-alives. */
     private static final int DISCOVERY_SECONDS_MAX = 120;
 
     private static final long MILLIS_PER_SECOND = 1000;
@@ -41,7 +41,7 @@ final class Controller {
     private final SortedMap<Integer, Queue> queues = new TreeMap<>();
     private @Nullable Association association;
 
-    /** Of {@link #association}, for other threads. */
+    /** The id of {@link #association}, for other threads. */
     private volatile @Nullable AssociationId associationId;
 
     private int id;
@@ -56,7 +56,7 @@ final class Controller {
     private boolean hasEnded;
 
     /**
-     * @param request by which it is made
+     * @param request the admin queue's Connect
      */
     Controller(TargetContext target, ConnectRequest request, Shard shard) {
         this.target = target;
@@ -70,7 +70,7 @@ final class Controller {
         this.portals = target.volumes().portals(HostProtocol.NVME);
     }
 
-    /** It has its number, and for I/O what volumes know it by. */
+    /** Assigns the controller id and, for an I/O controller, the association. */
     void begin(int controllerId, @Nullable Association established) {
         id = controllerId;
         association = established;
@@ -103,7 +103,7 @@ final class Controller {
         return request.hostId();
     }
 
-    /** Whether a queue that asks for it is of the same host, for the same subsystem. */
+    /** Whether a Connect names this controller's host and subsystem. */
     boolean isOf(ConnectRequest other) {
         return !hasEnded
                 && request.host().equals(other.host())
@@ -174,14 +174,15 @@ final class Controller {
         return queuesMax;
     }
 
-    /** The host wants so many I/O queues; how many it gets. */
+    /** Returns how many of the requested I/O queues the host gets. */
     int allowQueues(int wanted) {
         queuesMax = Math.min(wanted, target.limits().queuesMax());
         return queuesMax;
     }
 
     /**
-     * A queue's connection is gone. Its number is free when nothing of it can take effect any more.
+     * Handles the loss of a queue's connection. The queue id is freed once its commands can no
+     * longer take effect.
      */
     void onLost(Queue queue) {
         if (queue.isAdmin()) {
@@ -194,7 +195,7 @@ final class Controller {
     /**
      * Ends all I/O queues.
      *
-     * @param done runs when nothing of them can take effect any more
+     * @param done runs when none of their commands can take effect any more
      */
     void endIoQueues(String reason, Runnable done) {
         List<Queue> ending = new ArrayList<>(queues.tailMap(1).values());
@@ -215,10 +216,11 @@ final class Controller {
         one.run();
     }
 
-    // ---- the end
+    // ---- termination
 
     /**
-     * Ends all its queues; what its host sends by other controllers waits until that is decided.
+     * Closes all queues. The host's new controllers wait until this one's commands can no longer
+     * take effect.
      */
     void end(String reason) {
         if (hasEnded) {
@@ -254,8 +256,8 @@ final class Controller {
     }
 
     /**
-     * A second has passed. Any command counts as a sign of life, so a host may be silent for twice
-     * its time-out (base specification section 3.9.2).
+     * A second has passed. Any command counts as a keep-alive, so a host may be idle for twice its
+     * timeout (base specification section 3.9.2).
      */
     void onTick() {
         idleSeconds++;
@@ -284,7 +286,7 @@ final class Controller {
         }
     }
 
-    // ---- what it tells
+    // ---- events and logs
 
     void onEvent(AssociationEvent event) {
         switch (event) {
@@ -300,7 +302,7 @@ final class Controller {
             case AssociationEvent.ReservationsChanged(var volume, var kind) ->
                     reservationNotices.add(volume, kind);
             case AssociationEvent.MustClose(var reason) -> end(reason);
-            // hosts are told of none of these over NVMe, or see it by their commands
+            // NVMe has no event for these; hosts see them in command statuses, if at all
             case AssociationEvent.VolumeReset _,
                     AssociationEvent.RoomScarce _,
                     AssociationEvent.RoomChanged _,

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * one subsystem. Safe for use by any thread.
  */
 public final class Controllers {
-    /** Numbers of one node. */
+    /** Controller ids per node. */
     static final int PER_NODE = 1024;
 
     private final Map<Integer, Controller> byId = new HashMap<>();
 
-    /** By host: controllers that have ended, while something of them may still take effect. */
+    /** By host: ended controllers whose commands may still take effect. */
     private final Map<String, List<Runnable>> ending = new HashMap<>();
 
     private final Map<String, Integer> endingCount = new HashMap<>();
     private int next;
 
     /**
-     * Takes a controller in. A number is used again as late as can be.
+     * Registers a controller. Ids are reused as late as possible.
      *
-     * @param range this node's, from 1
-     * @return its CNTLID, or 0 if there are too many
+     * @param range this node's id range, from 1
+     * @return its CNTLID, or 0 if none is free
      */
     synchronized int enter(Controller controller, int range) {
         int first = (range - 1) * PER_NODE + 1;
@@ -51,7 +51,7 @@ public final class Controllers {
         byId.remove(controller.id(), controller);
     }
 
-    /** Of the I/O controllers whose hosts have authenticated, in no order. */
+    /** The associations of the I/O controllers whose hosts have authenticated, in no order. */
     public synchronized List<AssociationId> associations() {
         return byId.values().stream()
                 .map(Controller::associationId)
@@ -59,12 +59,13 @@ public final class Controllers {
                 .toList();
     }
 
-    /** How many there are. */
     public synchronized int size() {
         return byId.size();
     }
 
-    /** A controller of that host has ended; {@link #onDecided} follows when nothing is left. */
+    /**
+     * A controller of the host has ended; {@link #onDecided} follows once its commands are fenced.
+     */
     synchronized void onEnding(String host) {
         endingCount.merge(host, 1, Integer::sum);
     }
@@ -85,8 +86,8 @@ public final class Controllers {
     }
 
     /**
-     * Runs it, on the shard, when nothing can take effect any more that a host sent to controllers
-     * which have ended: what it sends to the next one may repeat it.
+     * Runs the action on the shard once no command on the host's ended controllers can take effect,
+     * because the host may retry those commands on its next controller.
      */
     void whenDecided(String host, Shard shard, Runnable then) {
         synchronized (this) {

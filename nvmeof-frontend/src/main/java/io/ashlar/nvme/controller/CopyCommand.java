@@ -21,7 +21,7 @@ final class CopyCommand {
     private static final int ENTRY_FIRST_BLOCK = 8;
     private static final int ENTRY_BLOCKS = 16;
 
-    /** A host may send room for all 256 entries that the command can name. */
+    /** A host may send a buffer for all 256 entries that the command can name. */
     private static final int LIST_BYTES_MAX = 256 * ENTRY_BYTES;
 
     private final Command command;

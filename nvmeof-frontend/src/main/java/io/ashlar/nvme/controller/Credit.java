@@ -5,15 +5,16 @@ import io.ashlar.volume.MemoryBudget;
 import java.util.ArrayDeque;
 
 /**
- * Memory for data of one connection's commands, of its own and of the node's. Who asks for more
- * than there is waits its turn; queues bound how many do. Owned by the connection's shard.
+ * Limits the memory for one connection's command data, against both the connection's and the node's
+ * budget. Requests that do not fit wait in FIFO order; the queue size bounds their number. Owned by
+ * the connection's shard.
  *
- * <p>Data in a capsule cannot wait, so it may overdraw. Then the socket is not read while any of
- * the connection's I/O is under way. Without such I/O it is read, since nothing else would end the
- * pause: the memory may belong to writes whose data is further back in the stream.
+ * <p>In-capsule data cannot wait, so it may overdraw the budget. Reading then pauses while the
+ * connection has I/O in flight. Without such I/O reading continues, since nothing else would end
+ * the pause: the memory may belong to writes whose data is later in the stream.
  */
 final class Credit {
-    /** Others give memory back without a word; so it is asked for again after this. */
+    /** Retry interval: other connections release memory without notifying this one. */
     private static final long AGAIN_NANOS = 5_000_000;
 
     private record Waiting(Command command, int bytes, Runnable next) {}
@@ -36,7 +37,7 @@ final class Credit {
         this.shard = shard;
     }
 
-    /** Takes it only if it is there at once. */
+    /** Acquires memory only if it is available immediately. */
     private boolean tryTake(int bytes) {
         // one command always fits, however large
         boolean fits = effects.isWritable() && (used == 0 || used + bytes <= bytesMax);
@@ -47,7 +48,7 @@ final class Credit {
         return true;
     }
 
-    /** Takes it for data that is arriving now. */
+    /** Acquires memory for data that is already arriving, overdrawing if necessary. */
     void takeAnyway(int bytes) {
         if (!tryTake(bytes)) {
             memory.take(bytes);
@@ -56,7 +57,7 @@ final class Credit {
         }
     }
 
-    /** An I/O begins; it ends without anything further from the host. */
+    /** An I/O has started; it will complete without further input from the host. */
     void onStarted() {
         running++;
         pace();
@@ -76,7 +77,7 @@ final class Credit {
         }
     }
 
-    /** Takes it, now or when it is there, and runs {@code next} then. */
+    /** Acquires memory, waiting if necessary, and then runs {@code next}. */
     void take(Command command, int bytes, Runnable next) {
         if (waiting.isEmpty() && tryTake(bytes)) {
             command.credited(bytes);
@@ -94,7 +95,7 @@ final class Credit {
         admit();
     }
 
-    /** Lets in whom there is credit for. */
+    /** Admits waiting commands while memory is available. */
     void admit() {
         for (Waiting first = waiting.peek(); first != null; first = waiting.peek()) {
             if (first.command.isOver()) {

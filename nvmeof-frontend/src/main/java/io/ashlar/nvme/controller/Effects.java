@@ -4,26 +4,26 @@ import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.nvme.pdu.ControllerPdu;
 
-/** What a connection's machine wants done; the transport does it, in order. */
+/** Output of a connection's state machine; the transport executes the calls in order. */
 public interface Effects {
     /** Sends a PDU. */
     void send(ControllerPdu pdu, Payload data);
 
-    /** Digests and alignment of what is sent from the next PDU on. */
+    /** Sets the digests and the alignment from the next PDU on. */
     void configure(boolean headerDigest, boolean dataDigest, int hostAlignment);
 
-    /** Closes the transport once all that was sent is out; nothing is read any more. */
+    /** Stops reading, and closes the socket after all pending output is written. */
     void close();
 
     /** Stops or resumes reading the socket. What was read already is still decoded. */
     void pauseReading(boolean isPaused);
 
-    /** Whether what was sent leaves at the pace at which it comes. */
+    /** Whether the socket's unsent output is below its high-water mark. */
     boolean isWritable();
 
     /**
-     * Reads the socket at once, whether or not anything is known to lie there, and gives what came
-     * to the machine, even if it is nothing.
+     * Reads the socket immediately, without waiting for readiness, and passes the result to the
+     * state machine even if it is empty.
      */
     void look();
 

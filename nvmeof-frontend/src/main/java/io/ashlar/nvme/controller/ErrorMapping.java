@@ -7,8 +7,8 @@ import io.ashlar.volume.IoError;
  * The one place where {@link IoError} becomes a status. Changes together with {@code
  * ErrorMappingTest}.
  *
- * <p>What the host may repeat is an error of the path: Linux repeats those for as long as there is
- * a path, but others only five times, and then its application has an error.
+ * <p>Retryable errors are reported as path errors: Linux retries those for as long as a path
+ * exists, but others only five times before failing the I/O.
  */
 final class ErrorMapping {
     private ErrorMapping() {}

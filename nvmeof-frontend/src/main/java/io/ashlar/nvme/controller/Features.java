@@ -30,7 +30,7 @@ final class Features {
 
     private final Controller controller;
 
-    // Both permit what the controller may also leave undone, so they are only stored.
+    // Both are hints that the controller may ignore, so they are only stored.
     private int arbitrationBurst;
     private int disableNormalAtomicity;
 
@@ -189,7 +189,7 @@ final class Features {
         }
     }
 
-    /** As many of either kind, counted from 0. */
+    /** The same zero-based count for submission and completion queues. */
     private static long queues(int count) {
         return (count - 1) | (long) (count - 1) << 16;
     }

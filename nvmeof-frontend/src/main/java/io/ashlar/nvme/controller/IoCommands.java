@@ -14,16 +14,16 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The NVM command set, revision 1.0, as far as it is there. */
+/** The supported part of the NVM command set, revision 1.0. */
 final class IoCommands {
-    /** Most data of one command, as MDTS tells it. */
+    /** Maximum data of one command, as reported in MDTS. */
     static final int BYTES_MAX = 4096 << IdentifyController.MDTS;
 
     static final int FORCE_UNIT_ACCESS = 1 << 30;
 
     private static final int DEALLOCATE = 1 << 25;
 
-    /** Dataset Management: the ranges are of no more use. */
+    /** Dataset Management: deallocate the ranges. */
     private static final int ATTRIBUTE_DEALLOCATE = 1 << 2;
 
     private static final int RANGE_BYTES = 16;
@@ -86,7 +86,7 @@ final class IoCommands {
         }
     }
 
-    /** Whether the range is possible; if not, the command has ended. */
+    /** Validates the range, and fails the command if it is invalid. */
     static boolean isPossible(
             Command command, VolumeInfo volume, long block, int blocks, boolean hasData) {
         long all = volume.bytes() / volume.logicalBlockBytes();
@@ -128,7 +128,7 @@ final class IoCommands {
         return result instanceof IoResult.Done(var data) ? data : Payload.EMPTY;
     }
 
-    /** With FUA, what was read or zeroed is on stable storage before the host is told. */
+    /** With FUA, the data that was read or zeroed is made durable before the command completes. */
     private static void whenStable(
             Command command, SubmissionEntry entry, VolumeInfo volume, Runnable then) {
         if ((entry.dword12() & FORCE_UNIT_ACCESS) != 0 && volume.hasCache()) {
@@ -209,7 +209,7 @@ final class IoCommands {
                 _ -> whenStable(command, entry, volume, command::succeed));
     }
 
-    /** Other attributes than "deallocate" are hints of which no use is made. */
+    /** Attributes other than "deallocate" are hints and are ignored. */
     private static void manage(Command command, SubmissionEntry entry, VolumeInfo volume) {
         int count = (entry.dword10() & 0xFF) + 1;
         command.receive(
@@ -227,7 +227,7 @@ final class IoCommands {
                 });
     }
 
-    /** Null if one of them lies outside. */
+    /** Null if any range is outside the namespace. */
     private static @Nullable List<IoRequest> ranges(Payload data, int count, VolumeInfo volume) {
         VolumeId id = volume.id();
         int blockBytes = volume.logicalBlockBytes();
@@ -247,7 +247,7 @@ final class IoCommands {
         return zeros;
     }
 
-    /** One after the other, so that an abort ends what is still to come. */
+    /** Submits the requests sequentially, so that an abort cancels the remaining ones. */
     private static void submitAll(Command command, Iterator<IoRequest> requests) {
         if (requests.hasNext()) {
             command.submit(requests.next(), _ -> submitAll(command, requests));

@@ -61,7 +61,7 @@ final class LogPages {
             if ((entry.dword10() & RETAIN_EVENT) == 0) {
                 command.controller().onLogRead(page);
             }
-            // what is behind its end is zero
+            // zero-filled beyond the end of the log
             byte[] data = new byte[bytes];
             if (offset < log.length()) {
                 log.copyTo((int) offset, data, 0, (int) Math.min(bytes, log.length() - offset));
@@ -101,7 +101,7 @@ final class LogPages {
                             FEATURE_EFFECTS,
                             MANAGEMENT_EFFECTS,
                             RESERVATION);
-            // no status says that there is more to be found here
+            // always empty: no status sets the More bit
             case ERRORS -> Payload.zeros(ERROR_BYTES);
             case HEALTH ->
                     controller

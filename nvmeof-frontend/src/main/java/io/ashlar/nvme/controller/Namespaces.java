@@ -26,7 +26,7 @@ final class Namespaces {
     private final String host;
     private SortedMap<Integer, VolumeInfo> byId = new TreeMap<>();
 
-    /** Changed since the host has asked for that last. */
+    /** Changed since the host last read the Changed Namespace List. */
     private final SortedSet<Integer> changed = new TreeSet<>();
 
     private long anaChanges;
@@ -37,7 +37,7 @@ final class Namespaces {
         this.host = host;
     }
 
-    /** Takes the present state as the one that the host has yet to see. */
+    /** Loads the current state without reporting changes. */
     void reload() {
         byId = look();
         anaGroups = group();
@@ -54,7 +54,7 @@ final class Namespaces {
         return seen;
     }
 
-    /** Looks again; whether anything has changed that a host is to be told. */
+    /** Reloads the namespaces, and returns whether the host must be notified of a change. */
     boolean refresh() {
         SortedMap<Integer, VolumeInfo> former = byId;
         byId = look();
@@ -82,12 +82,12 @@ final class Namespaces {
         return byId.get(id);
     }
 
-    /** In rising order, from the one after {@code id} on. */
+    /** The NSIDs greater than {@code id}, in ascending order. */
     List<Integer> after(int id) {
         return List.copyOf(byId.tailMap(id + 1).keySet());
     }
 
-    /** Those that have changed since the last call that made them forgotten. */
+    /** The NSIDs that have changed since the list was last cleared. */
     List<Integer> changed(boolean isForgotten) {
         List<Integer> ids = List.copyOf(changed);
         if (isForgotten) {
@@ -116,7 +116,7 @@ final class Namespaces {
         return IdentifyController.ANA_GROUP_MAX;
     }
 
-    /** How they are reached now; what has changed since the last time is counted. */
+    /** The current ANA log; increments the change counts where it differs from the previous one. */
     AnaLog anaLog() {
         SortedMap<Integer, AnaLog.Group> former = anaGroups;
         SortedMap<Integer, AnaLog.Group> now = group();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * shard.
  */
 final class Queue {
-    /** What a host is told that wants no flow control. */
+    /** SQHD when flow control is disabled. */
     private static final int NO_HEAD = 0xFFFF;
 
     private final Controller controller;
@@ -42,7 +42,7 @@ final class Queue {
     /**
      * @param entries commands that the host may have in it
      * @param drop ends its connection, with the reason
-     * @param host its counterpart below; the admin queue has none
+     * @param host the volume service's handle for the connection; the admin queue has none
      */
     Queue(
             Controller controller,
@@ -101,19 +101,18 @@ final class Queue {
 
     // ---- commands
 
-    /** Bytes were read from the socket; comes before what is in them. */
+    /** Called for each socket read, before its PDUs are handled. */
     void onRead(int bytes, boolean queueEmpty) {
         if (host != null) {
             host.received(bytes, queueEmpty);
         }
     }
 
-    /** What a command gets whose first byte has just come. */
+    /** The stamp for a command whose first byte has just arrived. */
     long stamp() {
         return host == null ? 0 : host.stamp();
     }
 
-    /** Whether there is room for one more. */
     boolean isFull() {
         return commands.size() >= entries;
     }
@@ -122,7 +121,7 @@ final class Queue {
         return commands.get(commandId);
     }
 
-    /** The header of a command is there; null if its id is in use. */
+    /** Starts a command whose header has arrived; null if its id is in use. */
     @Nullable Command begin(SubmissionEntry entry, long stamp) {
         onEntry();
         if (commands.containsKey(entry.commandId())) {
@@ -141,13 +140,13 @@ final class Queue {
         commands.remove(command.entry().commandId());
     }
 
-    /** Unique among the transfers that can be under way. */
+    /** Unique among the transfers that can be in flight. */
     int nextTransferTag() {
         transferTag = (transferTag + 1) & 0xFFFF;
         return transferTag;
     }
 
-    // ---- answers
+    // ---- completions
 
     void send(ControllerPdu pdu) {
         if (!hasEnded) {
@@ -165,7 +164,7 @@ final class Queue {
                                 status)));
     }
 
-    /** Data, and that the command has succeeded. */
+    /** Sends data and a successful completion. */
     void completeWith(SubmissionEntry entry, Payload data) {
         if (data.length() == 0) {
             complete(entry, 0, 0);
@@ -178,11 +177,11 @@ final class Queue {
         }
     }
 
-    // ---- the end
+    // ---- termination
 
     /**
-     * The host wants no more of it: answered when nothing of its other commands can take effect,
-     * base specification section 6.4.
+     * Disconnect, base specification section 6.4: completes when none of the queue's other commands
+     * can take effect any more.
      */
     void disconnect(Command command) {
         for (Command other : new ArrayList<>(commands.values())) {
@@ -203,7 +202,7 @@ final class Queue {
     }
 
     /**
-     * Its connection is gone, or about to be.
+     * Ends the queue, whose connection is closed or closing.
      *
      * @param done runs when none of its commands can take effect any more
      */

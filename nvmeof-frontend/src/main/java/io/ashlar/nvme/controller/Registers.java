@@ -4,8 +4,8 @@ import io.ashlar.nvme.command.IdentifyController;
 import io.ashlar.nvme.command.Status;
 
 /**
- * The properties of a controller, base specification section 3.1.3: by them a host enables it and
- * shuts it down. Owned by the controller's shard.
+ * The properties of a controller, base specification section 3.1.3: a host uses them to enable it
+ * and to shut it down. Owned by the controller's shard.
  */
 final class Registers {
     private static final int CAP = 0x00;
@@ -22,7 +22,7 @@ final class Registers {
 
     private static final int ENABLE = 1;
 
-    /** CC: command set, memory page size, arbitration; all are 0 where one thing is there. */
+    /** CC: command set, memory page size and arbitration; only 0 is supported for each. */
     private static final int CHOICES = 0x0000_3FF0;
 
     private static final int SHUTDOWN = 0x0000_C000;
@@ -82,7 +82,7 @@ final class Registers {
             controller.events().reset();
             controller.features().reset();
             controller.reservationNotices().reset();
-            // ready until nothing of before can take effect
+            // stays ready until earlier commands can no longer take effect
             controller.endIoQueues("controller is reset", () -> status &= ~READY);
         }
         command.succeed();

@@ -7,11 +7,11 @@ import io.ashlar.volume.VolumeService;
 import java.util.List;
 
 /**
- * What all connections of a node share. Immutable, but for the controllers and the budget, which
- * are safe for use by any thread.
+ * State shared by all connections of a node. Immutable, except for the controllers and the budget,
+ * which are thread-safe.
  *
- * @param subsystem NQN of the one subsystem that all nodes are
- * @param revision of the product, up to 8 letters
+ * @param subsystem NQN of the subsystem, which spans all nodes
+ * @param revision product revision, up to 8 characters
  */
 public record TargetContext(
         String subsystem,
@@ -21,7 +21,7 @@ public record TargetContext(
         Controllers controllers,
         MemoryBudget budget,
         Nonces nonces) {
-    /** The subsystem that every host knows how to ask, base specification section 3.1.2.3. */
+    /** The well-known discovery NQN, base specification section 3.1.2.3. */
     static final String DISCOVERY = "nqn.2014-08.org.nvmexpress.discovery";
 
     /** The keys that a TLS client with this PSK identity may have. */

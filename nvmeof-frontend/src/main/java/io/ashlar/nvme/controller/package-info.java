@@ -1,4 +1,4 @@
-/** Connections, queues and controllers: what decides, without sockets. */
+/** Connections, queues and controllers as state machines without I/O. */
 @NullMarked
 package io.ashlar.nvme.controller;
 

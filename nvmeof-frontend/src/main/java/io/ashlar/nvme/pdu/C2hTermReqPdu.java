@@ -13,7 +13,7 @@ public record C2hTermReqPdu(FatalError status, int information) implements Contr
     private static final int FES = 8;
     private static final int FEI = 10;
 
-    /** Most that is given back of the PDU in error, in bytes. */
+    /** Maximum bytes of the offending PDU that are echoed. */
     static final int DATA_BYTES_MAX = 128;
 
     @Override

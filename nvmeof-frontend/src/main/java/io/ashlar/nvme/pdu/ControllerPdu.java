@@ -2,7 +2,7 @@ package io.ashlar.nvme.pdu;
 
 import io.netty.buffer.ByteBuf;
 
-/** What a controller sends. */
+/** A PDU that a controller sends. */
 public sealed interface ControllerPdu
         permits IcRespPdu, C2hTermReqPdu, CapsuleRespPdu, C2hDataPdu, R2tPdu {
     int type();
@@ -21,9 +21,9 @@ public sealed interface ControllerPdu
     }
 
     /**
-     * Writes what follows the part that all headers have.
+     * Writes the fields after the common header.
      *
-     * @param out where all of the header is zero
+     * @param out a buffer in which the header is zeroed
      * @param start index of the PDU's first byte
      */
     void encode(ByteBuf out, int start);

@@ -3,13 +3,13 @@ package io.ashlar.nvme.pdu;
 import io.netty.buffer.ByteBuf;
 
 /**
- * Host to Controller Data Transfer, section 3.6.2.8: what an {@link R2tPdu} has asked for.
+ * Host to Controller Data Transfer, section 3.6.2.8: the data that an {@link R2tPdu} requested.
  *
  * @param commandId the command that the data is of
  * @param transferTag the tag of the request
  * @param offset where in the command's data this begins, in bytes
- * @param length how much it says that it brings, in bytes
- * @param last whether it ends what the request asked for
+ * @param length the declared data length, in bytes
+ * @param last whether it is the last PDU for the request
  */
 public record H2cDataPdu(int commandId, int transferTag, long offset, long length, boolean last)
         implements HostPdu {

@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 
 /**
  * Host to Controller Terminate Connection Request, section 3.6.2.4. Its data is the header of the
- * PDU that the host took offence at.
+ * offending PDU.
  *
  * @param status FES, as in {@link C2hTermReqPdu}
  * @param information FEI: where the error is

@@ -1,11 +1,11 @@
 package io.ashlar.nvme.pdu;
 
 /**
- * What all PDUs begin with, section 3.6.2.1: type, flags, length of the header, offset of the data,
- * length of the whole. Numbers are little-endian.
+ * The common header of all PDUs, section 3.6.2.1: type, flags, length of the header, offset of the
+ * data, length of the whole. Numbers are little-endian.
  */
 public final class Header {
-    /** The part that all have, in bytes. */
+    /** Length of the common header, in bytes. */
     public static final int BYTES = 8;
 
     public static final int TYPE = 0;

@@ -3,7 +3,7 @@ package io.ashlar.nvme.pdu;
 import io.ashlar.common.WireFormatException;
 import io.netty.buffer.ByteBuf;
 
-/** What a host sends. */
+/** A PDU that a host sends. */
 public sealed interface HostPdu permits IcReqPdu, H2cTermReqPdu, CapsuleCmdPdu, H2cDataPdu {
     /** Length of the header of a PDU of this type, in bytes; 0 if hosts send no such PDU. */
     static int headerBytes(int type) {

@@ -8,21 +8,22 @@ import io.netty.buffer.Unpooled;
 /**
  * Cuts a byte stream into PDUs, section 3.6.2.1: header, header digest, padding, data, data digest.
  * It holds at most one header; data goes straight from the socket's buffer to where the {@link
- * Receiver} wants it. All that it is given is used up at once, so that a PDU's beginning is always
- * seen with the read that brought it. Owned by the connection's shard.
+ * Receiver} wants it. Each input buffer is consumed completely, so a PDU's first byte is always
+ * reported during the read that delivered it. Owned by the connection's shard.
  */
 public final class PduDecoder {
     private static final int DIGEST_BYTES = 4;
     private static final int HEADER_BYTES_MAX = IcReqPdu.BYTES;
 
-    /** What is told of the stream, in its order. */
+    /** Receives the stream's events, in order. */
     public interface Receiver {
-        /** The first byte of a PDU is there; the header need not be. */
+        /** The first byte of a PDU has arrived; the header may be incomplete. */
         void onFirstByte();
 
         /**
-         * The header is there and intact. If there is data, its place may be chosen with {@link
-         * DataArea#use}, or it be left out with {@link DataArea#skip}; else it gets a fresh array.
+         * The header is complete and intact. The receiver may choose the data's destination with
+         * {@link DataArea#use} or discard it with {@link DataArea#skip}; otherwise a new array is
+         * allocated.
          */
         void onHeader(HostPdu pdu, DataArea area);
 
@@ -34,7 +35,7 @@ public final class PduDecoder {
         void onPdu(HostPdu pdu, DataArea area, boolean dataIntact);
 
         /**
-         * The stream makes no sense from here on; nothing more will be decoded.
+         * The stream is invalid; nothing more will be decoded.
          *
          * @param information as in {@link C2hTermReqPdu}
          */
@@ -61,7 +62,7 @@ public final class PduDecoder {
     private boolean dataDigest;
     private Part part = Part.COMMON;
 
-    /** Bytes of the current part that are there. */
+    /** Bytes of the current part received so far. */
     private int filled;
 
     private int headerBytes;
@@ -79,13 +80,13 @@ public final class PduDecoder {
         this.transferBytesMax = transferBytesMax;
     }
 
-    /** What holds from the next PDU on. */
+    /** Sets the digests from the next PDU on. */
     public void configure(boolean withHeaderDigest, boolean withDataDigest) {
         headerDigest = withHeaderDigest;
         dataDigest = withDataDigest;
     }
 
-    /** A copy of the header that is being told of, as far as it has come. */
+    /** A copy of the current header, as far as it has arrived. */
     public byte[] headerBytes() {
         byte[] copy = new byte[Math.max(headerBytes, Header.BYTES)];
         header.getBytes(0, copy);
@@ -97,7 +98,7 @@ public final class PduDecoder {
         part = Part.BROKEN;
     }
 
-    /** Takes all bytes of {@code in}; borrows it. */
+    /** Consumes all bytes of {@code in}; the caller releases it. */
     public void decode(ByteBuf in) {
         while (in.isReadable() && part != Part.BROKEN) {
             switch (part) {
@@ -126,7 +127,7 @@ public final class PduDecoder {
                 }
                 case DATA_DIGEST -> {
                     if (fill(in, small, 0, DIGEST_BYTES)) {
-                        // of what nobody wants it does not matter
+                        // the digest of discarded data is ignored
                         complete(area.isSkipped() || area.checksum() == digest());
                     }
                 }
@@ -193,7 +194,7 @@ public final class PduDecoder {
                 | (small[3] & 0xFF) << 24;
     }
 
-    /** Looks at lengths before anything is made room for. */
+    /** Validates the lengths before any memory is allocated. */
     private void headerComplete() {
         int flags = header.getUnsignedByte(Header.FLAGS);
         int hlen = header.getUnsignedByte(Header.HLEN);

@@ -4,7 +4,7 @@ import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
 import io.netty.buffer.ByteBuf;
 
-/** Writes PDUs as they were agreed on: digests, and where data begins. */
+/** Encodes PDUs with the negotiated digests and data alignment. */
 public final class PduEncoder {
     private static final int DIGEST_BYTES = 4;
     private static final int HEADER_BYTES_MAX = 128;
@@ -15,7 +15,7 @@ public final class PduEncoder {
     private int alignmentBytes = 4;
 
     /**
-     * What holds from the next PDU on.
+     * Sets the digests and the alignment from the next PDU on.
      *
      * @param hostAlignment as in {@link IcReqPdu}
      */
@@ -25,12 +25,12 @@ public final class PduEncoder {
         alignmentBytes = 4 * (hostAlignment + 1);
     }
 
-    /** Most that a PDU with so much data takes. */
+    /** Upper bound on the encoded size of a PDU with this much data. */
     public static int bytesMax(int dataBytes) {
         return HEADER_BYTES_MAX + ALIGNMENT_BYTES_MAX + 2 * DIGEST_BYTES + dataBytes;
     }
 
-    /** Writes at {@code writerIndex}; what is reserved is zero. */
+    /** Writes at {@code writerIndex}; reserved fields are zero. */
     public void encode(ControllerPdu pdu, Payload data, ByteBuf out) {
         boolean hasHeaderDigest = headerDigest && !pdu.isPlain();
         boolean hasDataDigest = dataDigest && !pdu.isPlain() && data.length() > 0;

@@ -1,5 +1,6 @@
 /**
- * The only place that knows of sockets: Netty channels around the machines of {@code controller}.
+ * The only package that uses sockets: Netty handlers around the state machines of {@code
+ * controller}.
  */
 @NullMarked
 package io.ashlar.nvme.transport;

@@ -1,6 +1,7 @@
 package io.ashlar.volume.transport;
 
 import io.ashlar.common.Shard;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -21,5 +22,24 @@ public record EventLoopShard(EventLoop loop) implements Shard {
     public Cancellable schedule(long delayNanos, Runnable task) {
         ScheduledFuture<?> scheduled = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         return () -> scheduled.cancel(false);
+    }
+
+    /**
+     * Moves a channel to this event loop, and reads nothing from it until {@code onMoved} has run
+     * here. Runs {@code onLost} instead if the channel closes during the move.
+     */
+    public void adopt(Channel channel, Runnable onMoved, Runnable onLost) {
+        channel.config().setAutoRead(false);
+        channel.deregister()
+                .addListener(_ ->
+                        loop.register(channel)
+                                .addListener(registered -> {
+                                    if (registered.isSuccess() && channel.isOpen()) {
+                                        onMoved.run();
+                                        channel.config().setAutoRead(true);
+                                    } else {
+                                        onLost.run();
+                                    }
+                                }));
     }
 }

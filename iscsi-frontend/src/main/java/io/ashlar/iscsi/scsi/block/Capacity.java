@@ -32,7 +32,7 @@ public final class Capacity {
         task.respond(data, Cdb.u32(task.cdb(), 10));
     }
 
-    /** Bytes 8 to 15 of READ CAPACITY (16): what blocks are like. */
+    /** Returns bytes 8 to 15 of READ CAPACITY (16): the block properties. */
     public static byte[] blockTraits(LogicalUnit unit) {
         byte[] data = new byte[TRAITS_BYTES];
         Cdb.put32(data, 0, unit.blockBytes());

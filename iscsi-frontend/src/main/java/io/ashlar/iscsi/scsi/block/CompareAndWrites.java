@@ -11,9 +11,9 @@ import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 
 /**
- * COMPARE AND WRITE, SBC-3 section 5.2, of one logical block: the Data-Out buffer is what the block
- * must hold, then what it is to hold. DPO asks for nothing that a cache here could do, and what is
- * written is on stable storage when answered, with FUA or without.
+ * COMPARE AND WRITE, SBC-3 section 5.2, for one logical block. The Data-Out buffer has the expected
+ * contents, then the new ones. DPO is ignored, and the write is durable on completion regardless of
+ * FUA.
  */
 public final class CompareAndWrites {
     /** The maximum compare and write length of VPD page B0h, in logical blocks. */
@@ -37,7 +37,7 @@ public final class CompareAndWrites {
         }
         int bytes = unit.blockBytes();
         if (task.offeredBytes() != 2L * blocks * bytes) {
-            // neither half a comparison nor half a write; and 256 blocks look like none
+            // no partial comparison or write; this also catches 256 blocks, which encode as 0
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
@@ -67,7 +67,8 @@ public final class CompareAndWrites {
                         case IoResult.Done _ -> task.good();
                         case IoResult.Miscompared(int offset) ->
                                 task.check(Sense.MISCOMPARE.with(offset));
-                        case IoResult.Kept _ -> task.check(Sense.INTERNAL); // nobody asked for it
+                        case IoResult.Kept _ ->
+                                task.check(Sense.INTERNAL); // not a result of this request
                         case IoResult.Failed(var error) ->
                                 ErrorMapping.fail(task, error, task.hasCompany());
                     }

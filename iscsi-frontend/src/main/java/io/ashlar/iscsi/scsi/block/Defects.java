@@ -6,8 +6,8 @@ import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 
 /**
- * READ DEFECT DATA (10) and (12), SBC-4 sections 5.22 and 5.23. The lists that hosts can ask for
- * are there and empty: what is damaged is replaced from another copy at the same address.
+ * READ DEFECT DATA (10) and (12), SBC-4 sections 5.22 and 5.23. The lists are always empty, since
+ * corrupt blocks are repaired in place from another replica.
  */
 public final class Defects {
     /** REQ_PLIST, REQ_GLIST and the format, which come back as PLISTV, GLISTV and the format. */

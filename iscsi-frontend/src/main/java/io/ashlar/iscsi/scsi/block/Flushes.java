@@ -20,8 +20,8 @@ public final class Flushes {
     }
 
     /**
-     * Flushes everything, whatever the range. With IMMED too the status waits for it: an earlier
-     * GOOD would promise nothing, and a failure would have to be told by a deferred error.
+     * Flushes the whole volume, whatever the range. The status waits even with IMMED: an earlier
+     * GOOD would guarantee nothing, and a failure would need a deferred error.
      */
     private static void flush(
             ITNexus nexus, LogicalUnit unit, ScsiTask task, long lba, long blocks) {

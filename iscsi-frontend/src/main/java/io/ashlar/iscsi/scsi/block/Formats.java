@@ -8,8 +8,9 @@ import io.ashlar.volume.IoRequest;
 
 /**
  * FORMAT UNIT, SBC-4 section 5.4: the whole unit reads as zeros afterwards, and takes no space. A
- * volume has no defects, no protection information and no other block size, so lists that ask for
- * such things are refused. The status waits for the end, with IMMED too: that is a moment.
+ * volume has no defects, no protection information and no other block size, so parameter lists that
+ * request those are rejected. The status waits for completion even with IMMED, since a format is
+ * quick.
  *
  * <pre>
  * short header: protection field usage, 1; options, 1; defect list length, 2
@@ -22,17 +23,17 @@ public final class Formats {
     private static final int FORMAT_DATA = 0x10;
     private static final int DEFECT_LIST_FORMAT = 0x07;
 
-    /** Of address descriptors that the standard has, the last: by physical sector. */
+    /** The highest address descriptor format in the standard: physical sector. */
     private static final int DEFECT_LIST_FORMAT_MAX = 5;
 
     private static final int SHORT_HEADER_BYTES = 4;
     private static final int LONG_HEADER_BYTES = 8;
     private static final int PATTERN_BYTES = 4;
 
-    /** FOV: the option bits are meant. */
+    /** FOV: the option bits are valid. */
     private static final int OPTIONS_VALID = 0x80;
 
-    /** DPRY, DCRT, STPF: of lists of defects that are empty, and of media to certify. */
+    /** DPRY, DCRT, STPF: ignored, since there are no defects and no media to certify. */
     private static final int DEFECT_OPTIONS = 0x70;
 
     /** IP: a pattern follows. */

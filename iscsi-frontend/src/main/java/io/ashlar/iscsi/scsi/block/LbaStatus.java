@@ -13,26 +13,25 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * GET LBA STATUS, SBC-3 section 5.5. The store keeps every physical block of 4 KiB that is not
- * zero, and none that is (ADR 2), so a block is mapped if and only if it reads as something else
- * than zeros. What a host asks about is therefore read, at most {@link #SCANNED_BYTES_MAX} by one
- * command; the answer covers that much, and the host asks again from its end, as it must anyway.
+ * GET LBA STATUS, SBC-3 section 5.5. The store keeps exactly the non-zero 4 KiB blocks (ADR 2), so
+ * a block is mapped if and only if it is not all zeros. The range is therefore read, up to {@link
+ * #SCANNED_BYTES_MAX} per command, and the host continues from the end of the answer.
  *
- * <p>A host with room for one extent asks because it is about to read there: QEMU does so before
- * most of its reads. It gets an answer for the price of a small read: if the first block is mapped,
- * so is, or it is unknown, all up to the end of an aligned mebibyte.
+ * <p>A host that allows only one extent is about to read there, as QEMU does before most reads. It
+ * gets a cheap answer: if the first block is mapped, the rest of the aligned MiB is reported as
+ * "mapped or unknown".
  */
 public final class LbaStatus {
-    /** Most that one command looks at, bytes, so that it ends in good time. */
+    /** The most bytes that one command scans, which bounds its duration. */
     static final int SCANNED_BYTES_MAX = 32 * 1024 * 1024;
 
     /** Data read in one step, bytes; a multiple of the physical block. */
     private static final int STEP_BYTES = 1024 * 1024;
 
-    /** So far the first block may speak for the others, and no further, bytes. */
+    /** The aligned range for which a mapped first block is taken as representative. */
     private static final int GLANCE_BYTES = 1024 * 1024;
 
-    /** Most extents of one answer, however much the host has room for. */
+    /** The most extents per answer, whatever the allocation length. */
     private static final int EXTENTS_MAX = 1024;
 
     private static final int MAPPED = 0;
@@ -40,16 +39,16 @@ public final class LbaStatus {
     private static final int HEADER_BYTES = 8;
     private static final int DESCRIPTOR_BYTES = 16;
 
-    /** Bytes of the volume in one state. */
+    /** A byte range with one provisioning status. */
     private record Extent(long from, long to, int status) {}
 
-    /** One command on its way. */
+    /** One command's scan. */
     private static final class Scan {
         final ITNexus nexus;
         final LogicalUnit unit;
         final ScsiTask task;
 
-        /** What the host asks from, and where the scan ends at the latest, in bytes. */
+        /** The scan's start, and its latest end, in bytes. */
         final long from;
 
         final long to;
@@ -63,12 +62,12 @@ public final class LbaStatus {
             this.task = task;
             this.from = from;
             this.extentsMax = extentsMax;
-            // up to where a physical block begins, so that none is judged by a part of it
+            // end at a physical block boundary, so that no block is classified by a part of it
             long scanned = alignedDown(from) + SCANNED_BYTES_MAX;
             this.to = Math.min(scanned, unit.volume().bytes());
         }
 
-        /** Looks at one physical block, and at what follows only if that is empty. */
+        /** Reads one physical block, and continues only if it is zero. */
         void glance(long at) {
             long end = Math.min(unit.volume().bytes(), (at / GLANCE_BYTES + 1) * GLANCE_BYTES);
             int bytes = (int) Math.min(Sizes.BLOCK_BYTES, end - at);
@@ -100,7 +99,7 @@ public final class LbaStatus {
                     done -> next.accept(done.data()));
         }
 
-        /** Reads on from a physical block's beginning. */
+        /** Continues the scan from a physical block boundary. */
         void step(long at) {
             if (at >= to) {
                 answer();
@@ -119,7 +118,7 @@ public final class LbaStatus {
                     });
         }
 
-        /** Adds what was read; false if there is room for no more. */
+        /** Adds the data that was read. Returns false if the extent limit is reached. */
         private boolean add(long at, Payload data) {
             for (int i = 0; i < data.length(); i += Sizes.BLOCK_BYTES) {
                 int bytes = Math.min(Sizes.BLOCK_BYTES, data.length() - i);

@@ -9,21 +9,21 @@ import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 
 /**
- * Finds the first block that a read could not get, so that a host loses that one and not the whole
- * request: it gets what lies before, and INFORMATION has the LBA (SBC-3 section 4.18.1). Halves of
- * what was read are read again. Owned by the session's shard.
+ * Locates the first unreadable block of a failed read by bisection, so that the host loses only
+ * that block: it gets the preceding data, and the LBA in INFORMATION (SBC-3 section 4.18.1). Owned
+ * by the session's shard.
  */
 public final class LostBlock {
     private final ScsiTask task;
     private final IoRequest.Read read;
     private final int blockBytes;
 
-    /** What can be read before it. */
+    /** The readable data before that block. */
     private final byte[] before;
 
     /**
-     * @param read what no copy could answer whole
-     * @param blockBytes of a logical block
+     * @param read the request that failed
+     * @param blockBytes the logical block size
      */
     public LostBlock(ScsiTask task, IoRequest.Read read, int blockBytes) {
         this.task = task;
@@ -32,12 +32,12 @@ public final class LostBlock {
         this.before = new byte[Transfers.isRead(task.cdb()) ? read.length() : 0];
     }
 
-    /** Ends the task with a medium error that says where. */
+    /** Completes the task with a medium error that has the block's LBA. */
     public void tell() {
         narrow(read.offset(), read.offset() + read.length());
     }
 
-    /** All before {@code from} can be read, and something before {@code to} cannot. */
+    /** Everything before {@code from} is readable, and something before {@code to} is not. */
     private void narrow(long from, long to) {
         long first = from / Sizes.BLOCK_BYTES;
         long blocks = (to - 1) / Sizes.BLOCK_BYTES - first + 1;
@@ -61,7 +61,7 @@ public final class LostBlock {
                             && error == IoError.UNRECOVERED_READ) {
                         narrow(from, middle);
                     } else {
-                        // the read did fail; where cannot be said now
+                        // the read failed, but its location cannot be determined now
                         task.check(Sense.UNRECOVERED_READ);
                     }
                 });

@@ -8,10 +8,10 @@ import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.volume.IoRequest;
 
 /**
- * ORWRITE (16), SBC-3 section 5.16, which sets bits of a bitmap that hosts share: what is there, OR
- * the Data-Out buffer, as one step beside all other commands. So it lies in one stretch that the
- * volume writes as one, a mebibyte where chunks are not smaller. DPO asks for nothing that a cache
- * here could do, and what is written is on stable storage when answered, with FUA or without.
+ * ORWRITE (16), SBC-3 section 5.16, with which hosts set bits in a shared bitmap. It atomically ORs
+ * the Data-Out buffer into the contents, so it must be within one of the volume's atomic units: 1
+ * MiB, unless chunks are smaller. DPO is ignored, and the write is durable on completion regardless
+ * of FUA.
  */
 public final class OrWrites {
     private static final int PROTECT_MASK = 0xE0;
@@ -31,7 +31,7 @@ public final class OrWrites {
         if ((cdb[1] & PROTECT_MASK) != 0
                 || bytes > stretch - start % stretch
                 || task.offeredBytes() < bytes) {
-            // neither in two steps nor in part
+            // must be atomic and complete
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }

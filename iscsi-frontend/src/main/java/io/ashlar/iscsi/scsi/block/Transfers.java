@@ -12,10 +12,10 @@ public final class Transfers {
     private static final int PROTECT_MASK = 0xE0;
     private static final int FUA = 0x08;
 
-    /** READ (6) and WRITE (6) mean 256 by 0. */
+    /** In READ (6) and WRITE (6), a length of 0 means 256. */
     private static final int SIX_BYTE_BLOCKS_MAX = 256;
 
-    /** What VPD page B0h tells of atomic writes: most, least, and alignment, in bytes. */
+    /** The maximum, granularity and alignment of atomic writes in VPD page B0h, in bytes. */
     public static final int ATOMIC_BYTES = 16 * 1024;
 
     private Transfers() {}
@@ -61,9 +61,9 @@ public final class Transfers {
     }
 
     /**
-     * WRITE ATOMIC (16), SBC-4 section 5.49. What is promised in VPD page B0h is one stretch of
-     * {@link #ATOMIC_BYTES}, no more and no less: a host that merges two commands cannot make one
-     * of them that would have to be refused. Longer ones are taken if they are one step.
+     * WRITE ATOMIC (16), SBC-4 section 5.49. VPD page B0h advertises exactly {@link #ATOMIC_BYTES},
+     * so that a host cannot merge two commands into one that would be rejected. Longer commands are
+     * accepted if they are atomic.
      */
     public static void writeAtomic16(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         byte[] cdb = task.cdb();
@@ -95,7 +95,7 @@ public final class Transfers {
         return blocks == 0 ? SIX_BYTE_BLOCKS_MAX : blocks;
     }
 
-    /** Whether the command is a READ: what it has read is for the initiator. */
+    /** Whether the command is a READ, whose data goes to the initiator. */
     static boolean isRead(byte[] cdb) {
         return switch (Cdb.u8(cdb, 0)) {
             case 0x08, 0x28, 0xA8, 0x88 -> true;
@@ -103,7 +103,10 @@ public final class Transfers {
         };
     }
 
-    /** Whether the range and the amount are possible; if not, the task has ended. */
+    /**
+     * Validates the range and the length. If they are invalid, completes the task and returns
+     * false.
+     */
     static boolean isPossible(LogicalUnit unit, ScsiTask task, long lba, long blocks) {
         if (!unit.isInRange(lba, blocks)) {
             task.check(Sense.LBA_OUT_OF_RANGE);
@@ -127,8 +130,8 @@ public final class Transfers {
     }
 
     /**
-     * DPO asks for nothing that a cache here could do. With FUA all that was read is on stable
-     * storage before it is told; without a cache that is so anyway.
+     * DPO is ignored. With FUA, the data is made durable before it is returned; without a write
+     * cache, it already is.
      */
     private static void read(
             ITNexus nexus,
@@ -176,9 +179,9 @@ public final class Transfers {
     }
 
     /**
-     * Whether there is something to write; if not, the task has ended. An initiator that offers
-     * less than the command would write gets that written. Part of a block cannot be written, and
-     * GOOD would say that it was.
+     * Whether there are whole blocks to write; if not, completes the task. If the initiator offers
+     * less data than the CDB specifies, that much is written. A partial block is an error, since
+     * GOOD would claim that it was written.
      */
     static boolean isWhole(LogicalUnit unit, ScsiTask task) {
         int bytes = task.received().length();

@@ -25,7 +25,7 @@ public final class Unmaps {
     private static final int HEADER_BYTES = 8;
     private static final int DESCRIPTOR_BYTES = 16;
 
-    /** Of one descriptor, or of several that touch. */
+    /** The range of one descriptor, or of several adjacent ones. */
     private record Extent(long lba, long blocks) {
         long end() {
             return lba + blocks;
@@ -60,7 +60,7 @@ public final class Unmaps {
         }
         byte[] list = received.toByteArray();
         int descriptorBytes = Cdb.u16(list, 2);
-        // a list that says to be longer than it is, is cut off; parts of descriptors do not count
+        // truncate a list that claims to be longer than it is, and ignore a partial descriptor
         int count = Math.min(descriptorBytes, list.length - HEADER_BYTES) / DESCRIPTOR_BYTES;
         if (count > DESCRIPTORS_MAX) {
             task.check(Sense.INVALID_FIELD_IN_LIST);
@@ -87,7 +87,7 @@ public final class Unmaps {
         unmap(nexus, unit, task, merged(extents));
     }
 
-    /** The same blocks in as few extents as can be: hosts send many that lie side by side. */
+    /** Merges adjacent extents, which hosts often send. */
     private static Deque<Extent> merged(List<Extent> extents) {
         extents.sort(Comparator.comparingLong(Extent::lba));
         Deque<Extent> merged = new ArrayDeque<>();
@@ -104,7 +104,7 @@ public final class Unmaps {
         return merged;
     }
 
-    /** One extent after the other. */
+    /** Unmaps the extents sequentially. */
     private static void unmap(
             ITNexus nexus, LogicalUnit unit, ScsiTask task, Deque<Extent> extents) {
         Extent next = extents.pollFirst();

@@ -10,8 +10,9 @@ import io.ashlar.volume.IoRequest;
 import java.util.Arrays;
 
 /**
- * VERIFY and WRITE AND VERIFY (10, 12, 16), SBC-3 sections 5.29 to 5.31 and 5.38 to 5.40. What is
- * read back was checked against its checksum below; BYTCHK compares it with the initiator's data.
+ * VERIFY and WRITE AND VERIFY (10, 12, 16), SBC-3 sections 5.29 to 5.31 and 5.38 to 5.40. Data that
+ * is read back has already been verified against its checksum; BYTCHK compares it with the
+ * initiator's data.
  */
 public final class Verifies {
     private static final int PROTECT_MASK = 0xE0;
@@ -60,7 +61,7 @@ public final class Verifies {
             return;
         }
         if (check != COMPARE_ALL) {
-            // only the compared data travels, so the range may be of any length
+            // at most one block is transferred, so the range may have any length
             if (!unit.isInRange(lba, blocks)) {
                 task.check(Sense.LBA_OUT_OF_RANGE);
                 return;
@@ -127,8 +128,8 @@ public final class Verifies {
     }
 
     /**
-     * Reads {@code from..to} step by step and compares it with {@code expected}, again and again
-     * from its beginning; with nothing if that is empty.
+     * Reads {@code from..to} in steps and compares it with {@code expected}, repeated as needed. An
+     * empty {@code expected} only reads.
      */
     private static void compare(
             ITNexus nexus, LogicalUnit unit, ScsiTask task, long from, long to, Payload expected) {
@@ -161,7 +162,7 @@ public final class Verifies {
                 });
     }
 
-    /** Where in {@code expected} the comparison goes on; -1 if it failed. */
+    /** Returns the next offset in {@code expected}, or -1 on a mismatch. */
     private static int matchEnd(Payload data, Payload expected, int expectedFrom) {
         if (expected.length() == 0) {
             return 0;

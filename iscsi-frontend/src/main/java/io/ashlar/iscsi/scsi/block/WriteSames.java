@@ -11,10 +11,10 @@ import io.ashlar.volume.IoRequest;
 
 /** WRITE SAME (10) and (16), SBC-3 sections 5.45 and 5.46. */
 public final class WriteSames {
-    /** Most bytes of one command, so that one of another pattern than zeros ends in good time. */
+    /** The most bytes per command, which bounds the duration for a non-zero pattern. */
     private static final int BYTES_MAX = 32 * 1024 * 1024;
 
-    /** What WRITE SAME (10) can say. */
+    /** The most that WRITE SAME (10) can specify. */
     private static final int BLOCKS_MAX = 0xFFFF;
 
     private static final int PROTECT_MASK = 0xE0;
@@ -22,7 +22,7 @@ public final class WriteSames {
     private static final int UNMAP = 0x08;
     private static final int NO_DATA_OUT = 0x01;
 
-    /** Data of one step where a pattern other than zeros is written, bytes. */
+    /** The bytes per step for a non-zero pattern. */
     private static final int STEP_BYTES = 1024 * 1024;
 
     private WriteSames() {}
@@ -55,7 +55,7 @@ public final class WriteSames {
             task.check(Sense.LBA_OUT_OF_RANGE);
             return;
         }
-        // no blocks would mean all to the end, which WSNZ in VPD page B0h rules out
+        // a length of 0 would mean up to the end, which WSNZ in VPD page B0h rules out
         if (blocks == 0 || blocks > blocksMax(unit.blockBytes())) {
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
@@ -68,9 +68,8 @@ public final class WriteSames {
             return;
         }
         if (task.offeredBytes() != unit.blockBytes()) {
-            // One block is all that there is to send; other amounts are a mistake of the host. One
-            // that does it to a protected unit wants to hear of that first, as libiscsi's suite has
-            // it.
+            // The host must send exactly one block. On a protected unit, libiscsi's test suite
+            // expects the protection error first.
             task.check(
                     unit.volume().isProtected()
                             ? Sense.WRITE_PROTECTED
@@ -85,7 +84,7 @@ public final class WriteSames {
                         zero(nexus, unit, task, offset, bytes, unmap);
                         return;
                     }
-                    // UNMAP with other data than unmapped blocks read as means to write it (5.46)
+                    // UNMAP with a non-zero pattern writes the pattern (5.46)
                     int step = (int) Math.min(bytes, STEP_BYTES);
                     TimeLimit time = TimeLimit.of(task);
                     repeat(nexus, unit, task, time, offset, bytes, block.repeated(step));
@@ -118,7 +117,7 @@ public final class WriteSames {
             return;
         }
         if (time.isOver()) {
-            // as if it had more blocks than there may be: hosts then write them by themselves
+            // report too many blocks, so that the host falls back to writing them itself
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }

@@ -1,4 +1,6 @@
-/** The commands that read, write, compare, verify and unmap blocks, and that tell how they lie. */
+/**
+ * The commands that read, write, compare, verify and unmap blocks, and report their provisioning.
+ */
 @NullMarked
 package io.ashlar.iscsi.scsi.block;
 

@@ -12,19 +12,19 @@ import java.util.SortedMap;
 import java.util.UUID;
 
 /**
- * The parameter list of EXTENDED COPY (LID1), SPC-4 section 6.4.3: who copies what where. It is
- * looked at as a whole before anything is copied.
+ * The parameter list of EXTENDED COPY (LID1), SPC-4 section 6.4.3. It is validated in full before
+ * anything is copied.
  *
- * @param listId by which RECEIVE COPY STATUS asks for the outcome; negative if nobody will
- * @param extents what is to be copied, in this order
+ * @param listId the id for RECEIVE COPY STATUS, or negative if there is none
+ * @param extents the segments to copy, in order
  */
 public record CopyList(int listId, List<Extent> extents) {
-    /** Most descriptors of devices (CSCDs) and of segments. */
+    /** The most device descriptors (CSCDs), and the most segment descriptors. */
     public static final int DEVICES_MAX = 16;
 
     public static final int SEGMENTS_MAX = 16;
 
-    /** Most bytes of one segment, and of one command, so that it ends in good time. */
+    /** The most bytes per segment and per command, which bounds the duration. */
     public static final int BYTES_MAX = 16 * 1024 * 1024;
 
     static final int HEADER_BYTES = 16;
@@ -35,10 +35,10 @@ public record CopyList(int listId, List<Extent> extents) {
     static final int DESCRIPTOR_BYTES_MAX =
             DEVICES_MAX * DEVICE_BYTES + SEGMENTS_MAX * SEGMENT_BYTES;
 
-    /** The one kind of device descriptor: a designator as VPD page 83h has it. */
+    /** The only supported device descriptor: a designator from VPD page 83h. */
     public static final int BY_DESIGNATOR = 0xE4;
 
-    /** The one kind of segment descriptor: from block device to block device. */
+    /** The only supported segment descriptor: block device to block device. */
     static final int BLOCKS_TO_BLOCKS = 0x02;
 
     private static final int NUL = 0x20;
@@ -48,7 +48,7 @@ public record CopyList(int listId, List<Extent> extents) {
 
     /** Bytes that are copied from one unit to another, or within one. */
     public record Extent(LogicalUnit from, long fromByte, LogicalUnit to, long toByte, long bytes) {
-        /** Whether it overwrites what another one reads. */
+        /** Whether it overwrites another extent's source. */
         boolean overwritesSourceOf(Extent other) {
             return to == other.from
                     && toByte < other.fromByte + other.bytes
@@ -57,9 +57,9 @@ public record CopyList(int listId, List<Extent> extents) {
     }
 
     /**
-     * Reads a list.
+     * Parses a list.
      *
-     * @param units that the host may name
+     * @param units the units that the host may reference
      */
     static CopyList parse(byte[] list, SortedMap<Integer, LogicalUnit> units) throws Refusal {
         int usage = (list[1] >> 3) & 3;
@@ -104,14 +104,14 @@ public record CopyList(int listId, List<Extent> extents) {
         return new CopyList(usage == NO_LIST_ID ? -1 : Cdb.u8(list, 0), extents);
     }
 
-    /** Whether no destination is write-protected, as far as this node knows. */
+    /** Whether no destination is write-protected, in this node's view. */
     boolean isWritable() {
         return extents.stream().noneMatch(extent -> extent.to().volume().isProtected());
     }
 
     /**
-     * A host repeats a command whose answer is lost, though part of it was done. Then nothing may
-     * be read that was overwritten; so no list may overwrite what it reads.
+     * Rejects a list that overwrites its own source. A host retries a command whose response was
+     * lost, possibly after part of it was executed.
      */
     private static void checkRepeatable(List<Extent> extents) throws Refusal {
         for (Extent one : extents) {
@@ -123,7 +123,7 @@ public record CopyList(int listId, List<Extent> extents) {
         }
     }
 
-    /** SPC-4 section 6.4.5: only what is mapped to the host is there. */
+    /** Resolves a device descriptor, SPC-4 section 6.4.5, among the units mapped to the host. */
     private static LogicalUnit device(byte[] list, int at, SortedMap<Integer, LogicalUnit> units)
             throws Refusal {
         if (Cdb.u8(list, at) != BY_DESIGNATOR) {
@@ -155,7 +155,7 @@ public record CopyList(int listId, List<Extent> extents) {
         throw new Refusal(Sense.COPY_DEVICE_NOT_REACHABLE);
     }
 
-    /** By its NAA name; the others of VPD page 83h are longer than a descriptor has room for. */
+    /** Matches by NAA name. The other designators of VPD page 83h do not fit in a descriptor. */
     private static boolean isNamed(UUID identity, int codeSet, int type, byte[] designator) {
         return type == Designators.TYPE_NAA
                 && codeSet == Designators.BINARY

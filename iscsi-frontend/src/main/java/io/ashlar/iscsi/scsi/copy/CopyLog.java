@@ -6,17 +6,16 @@ import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy operations that one I_T nexus has asked for, by list identifier, until newer ones take
- * their place. Identifiers of one byte and of four are the same (SPC-4 section 5.17.4.2). Owned by
- * the session's shard.
+ * The recent copy operations of one I_T nexus, by list identifier. One-byte and four-byte
+ * identifiers share a namespace (SPC-4 section 5.17.4.2). Owned by the session's shard.
  */
 public final class CopyLog {
-    /** Most that are remembered, and that are under way at a time. */
+    /** The most operations kept, and the most in progress. */
     static final int KEPT_MAX = 64;
 
     private final LinkedHashMap<Integer, CopyOperation> byListId = new LinkedHashMap<>();
 
-    /** Why no operation of that identifier can begin now; null if it can. */
+    /** Returns why an operation with this identifier cannot start now, or null. */
     @Nullable Sense refusal(int listId) {
         CopyOperation former = byListId.get(listId);
         if (former != null && former.isUnderWay()) {
@@ -28,7 +27,7 @@ public final class CopyLog {
         return hasRoom ? null : Sense.INSUFFICIENT_RESOURCES;
     }
 
-    /** Notes one that {@link #refusal} has nothing against. */
+    /** Adds an operation that {@link #refusal} has allowed. */
     void add(int listId, CopyOperation operation) {
         byListId.remove(listId);
         if (byListId.size() >= KEPT_MAX) {
@@ -42,7 +41,6 @@ public final class CopyLog {
         byListId.put(listId, operation);
     }
 
-    /** The one of that identifier; null if there is none. */
     @Nullable CopyOperation get(int listId) {
         return byListId.get(listId);
     }
@@ -51,7 +49,7 @@ public final class CopyLog {
         byListId.remove(listId);
     }
 
-    /** A reset ends what the unit was asked for, and all that is known of it (section 5.17.5). */
+    /** Cancels and forgets a unit's operations, for a reset (section 5.17.5). */
     public void onReset(LogicalUnit unit) {
         byListId.values()
                 .removeIf(each -> {

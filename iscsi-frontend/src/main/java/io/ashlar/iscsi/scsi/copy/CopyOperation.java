@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy operation (SPC-4 section 5.17.4): what a third-party copy command has begun, until it is
- * over and told of. It ends its command, or has gone on behind it if that was IMMED. Owned by the
+ * A copy operation (SPC-4 section 5.17.4), from its third-party copy command until its result is
+ * reported. It completes its command or, with IMMED, continues in the background. Owned by the
  * session's shard.
  */
 final class CopyOperation {
@@ -38,8 +38,8 @@ final class CopyOperation {
     private byte[] token = {};
 
     /**
-     * @param action service action of its command
-     * @param unit that got the command
+     * @param action its command's service action
+     * @param unit the unit that received the command
      */
     CopyOperation(ScsiTask task, int action, LogicalUnit unit) {
         this.task = task;
@@ -59,13 +59,13 @@ final class CopyOperation {
         return unit;
     }
 
-    /** Its command ends here, with GOOD; the operation goes on. */
+    /** Completes the command with GOOD, and continues in the background. */
     void goOnBehind() {
         isBackground = true;
         task.goodAhead();
     }
 
-    /** Hands an I/O down; an error ends the operation, as does {@link #cancel}. */
+    /** Submits an I/O. An error, or {@link #cancel}, ends the operation. */
     void submit(IoRequest request, Consumer<IoResult> next) {
         task.submit(
                 request,
@@ -80,22 +80,22 @@ final class CopyOperation {
                 });
     }
 
-    /** So many bytes are copied, in the order that was asked for. */
+    /** Records copied bytes, in the requested order. */
     void copied(long more) {
         bytes += more;
     }
 
-    /** One more segment of an EXTENDED COPY is copied. */
+    /** Records a completed EXTENDED COPY segment. */
     void segmentDone() {
         segments++;
     }
 
-    /** What it has made for the host to fetch. */
+    /** Stores the ROD token for the host to fetch. */
     void give(byte[] rodToken) {
         token = rodToken;
     }
 
-    /** The host has it. */
+    /** Drops the token once the host has fetched it. */
     void tokenTaken() {
         token = new byte[0];
     }
@@ -105,7 +105,7 @@ final class CopyOperation {
         how.tell(task);
     }
 
-    /** Nothing more of it begins; what is under way is decided first. */
+    /** Cancels the operation after its in-flight I/O completes. */
     void cancel() {
         isCancelled = true;
     }
@@ -144,7 +144,7 @@ final class CopyOperation {
         };
     }
 
-    /** What is told with the status, once it is over; null if nothing. */
+    /** Returns the final sense data, or null. */
     @Nullable Sense sense() {
         Ending how = ending;
         return how == null || status() == TERMINATED ? null : how.sense();
@@ -158,7 +158,7 @@ final class CopyOperation {
         return bytes;
     }
 
-    /** The ROD token that it has made; empty if none, or if it was fetched. */
+    /** Returns the ROD token, or an empty array if there is none or it was fetched. */
     byte[] token() {
         return token;
     }

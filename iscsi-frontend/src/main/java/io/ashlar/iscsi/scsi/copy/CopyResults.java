@@ -7,7 +7,7 @@ import io.ashlar.iscsi.scsi.task.Sense;
 
 /**
  * RECEIVE COPY STATUS (LID4), RECEIVE ROD TOKEN INFORMATION and COPY OPERATION ABORT, SPC-4
- * sections 6.24, 6.26 and 6.3: what has become of a copy operation, and its end.
+ * sections 6.24, 6.26 and 6.3: report a copy operation's status, or abort it.
  *
  * <pre>
  * AVAILABLE DATA, 4; service action, 1; COPY OPERATION STATUS, 1; OPERATION COUNTER, 2;
@@ -78,7 +78,7 @@ public final class CopyResults {
         return data;
     }
 
-    /** Answered when nothing of the operation is under way any more. */
+    /** Completes once the operation has no I/O in flight. */
     public static void abort(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
         CopyOperation copy = nexus.copies().get((int) Cdb.u32(task.cdb(), 2));
         if (copy == null || !copy.isUnderWay()) {

@@ -14,20 +14,19 @@ import io.ashlar.volume.IoResult;
 import java.util.Iterator;
 
 /**
- * EXTENDED COPY (LID1) and RECEIVE COPY STATUS and PARAMETERS, SPC-4 sections 6.4 and 6.17 to 6.19:
- * the array copies, and no data travels to the host. A copy is reads and writes of the host by this
- * very path: its owners admit them by the command's own stamp, so that none takes effect once the
- * host has gone on by another path, and reservations count for both units.
+ * EXTENDED COPY (LID1), RECEIVE COPY STATUS and RECEIVE COPY OPERATING PARAMETERS, SPC-4 sections
+ * 6.4 and 6.17 to 6.19. The array copies the data without transferring it to the host. A copy runs
+ * as the host's reads and writes on the command's path. Owners admit them with the command's stamp,
+ * so none takes effect after the host has switched paths, and reservations apply to both units.
  *
- * <p>The command is answered when all is copied; nothing goes on behind it, so that an abort is the
- * abort of a command like any other. One that takes too long ends with an error, after which hosts
- * copy by themselves.
+ * <p>The command completes only when everything is copied, so it is aborted like any other. If it
+ * takes too long it fails, and hosts fall back to copying the data themselves.
  */
 public final class ExtendedCopies {
     /** Data of one step, bytes. */
     private static final int STEP_BYTES = 1024 * 1024;
 
-    /** Longest list that is looked at; the most that it may hold is shorter. */
+    /** The longest list that is parsed. A valid one is shorter. */
     private static final int LIST_BYTES_MAX = 64 * 1024;
 
     static final int ACTION = 0x00;
@@ -37,14 +36,14 @@ public final class ExtendedCopies {
     private static final int DONE = 1;
     private static final int ENDED_WITH_ERRORS = 2;
 
-    /** Without the kinds of descriptors, which follow. */
+    /** Excluding the descriptor type codes that follow. */
     private static final int PARAMETERS_BYTES = 44;
 
     private static final int HELD_DATA_DISCARDED = 0x80;
     private static final int IN_KIBIBYTES = 1;
     private static final int SUPPORTS_NO_LIST_ID = 1;
 
-    /** Log 2 of the least that is copied, in bytes. */
+    /** Log2 of the copy granularity, in bytes. */
     static final int GRANULARITY = 9;
 
     private ExtendedCopies() {}
@@ -76,7 +75,8 @@ public final class ExtendedCopies {
             start(nexus, unit, task, list);
             return;
         }
-        // Owners refuse what is protected, but one by one. This node may have heard of it late.
+        // Owners would reject a protected unit only segment by segment. This node's view may be
+        // stale, so refresh it.
         task.reservations(
                 unit.volume().id(),
                 _ -> {
@@ -148,7 +148,7 @@ public final class ExtendedCopies {
         return read instanceof IoResult.Done(Payload data) ? data : Payload.EMPTY;
     }
 
-    /** What is nothing but zeros takes no space at the destination either. */
+    /** Zero data is deallocated at the destination. */
     private static IoRequest write(Extent extent, long toByte, Payload data) {
         return data.isZero()
                 ? new IoRequest.Zero(extent.to().volume().id(), toByte, data.length(), true)

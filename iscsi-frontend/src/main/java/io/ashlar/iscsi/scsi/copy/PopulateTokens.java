@@ -13,8 +13,8 @@ import io.ashlar.volume.IoResult;
 import java.util.List;
 
 /**
- * POPULATE TOKEN, SBC-4 section 5.12: makes a token of what some blocks hold now. RECEIVE ROD TOKEN
- * INFORMATION gives it to the host.
+ * POPULATE TOKEN, SBC-4 section 5.12: creates a token for the current contents of some ranges. The
+ * host fetches it with RECEIVE ROD TOKEN INFORMATION.
  *
  * <pre>
  * POPULATE TOKEN DATA LENGTH, 2; IMMED and RTV, 1; reserved, 1; INACTIVITY TIMEOUT, 4;
@@ -29,7 +29,7 @@ public final class PopulateTokens {
     private static final int IMMEDIATE = 0x01;
     private static final int TYPE_VALID = 0x02;
 
-    /** Of a list with as many descriptors as there may be, and one more that is too much. */
+    /** The size of a list with one descriptor more than the limit. */
     private static final int LIST_BYTES_MAX =
             HEADER_BYTES + (TokenRanges.RANGES_MAX + 1) * TokenRanges.DESCRIPTOR_BYTES;
 
@@ -78,7 +78,7 @@ public final class PopulateTokens {
             copy.goOnBehind();
         }
         if (ranges.isEmpty()) {
-            copy.end(Ending.GOOD); // a token of nothing is none
+            copy.end(Ending.GOOD); // no token for an empty list
             return;
         }
         copy.submit(

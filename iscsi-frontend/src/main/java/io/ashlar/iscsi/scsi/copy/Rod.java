@@ -7,25 +7,25 @@ import io.ashlar.volume.IoRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A representation of data, SPC-4 section 5.17.6: what a ROD token stands for. */
+/** A representation of data, SPC-4 section 5.17.6: the data behind a ROD token. */
 sealed interface Rod {
-    /** How much it is. */
+    /** Returns its size. */
     long bytes();
 
-    /** Most that one {@link #write} takes. */
+    /** Returns the maximum length of one {@link #write}. */
     int stepBytes();
 
     /** Memory that a step needs. */
     int memoryBytes();
 
     /**
-     * Writes a part of it; what goes beyond its end is zeros.
+     * Builds the request that writes a part of it, padded with zeros beyond its end.
      *
-     * @param from where that part begins in it
+     * @param from the part's offset in the ROD
      */
     IoRequest write(long from, VolumeId to, long offset, int length);
 
-    /** Ranges of a volume as they were when a host asked for a token. */
+    /** Ranges of a volume as of the token's creation. */
     record Kept(CopyPoint point, List<ByteRange> ranges) implements Rod {
         private static final int STEP_BYTES = 4 * 1024 * 1024;
 
@@ -60,7 +60,7 @@ sealed interface Rod {
         }
     }
 
-    /** Of the block device zero ROD token, SBC-4 section 4.28.4: zeros without end. */
+    /** The block device zero ROD token, SBC-4 section 4.28.4: unlimited zeros. */
     record Zeros() implements Rod {
         private static final int STEP_BYTES = 32 * 1024 * 1024;
 

@@ -7,9 +7,9 @@ import io.ashlar.volume.ByteRange;
 import java.util.List;
 
 /**
- * Writes what a ROD represents to ranges of a unit, one after the other, as writes of the host by
- * the path of its command. When its {@link TimeLimit} is over it says how far it has come, and the
- * host goes on with the next command (SBC-4 section 4.28.2). Owned by the session's shard.
+ * Writes a ROD's data to ranges of a unit sequentially, as the host's writes on the command's path.
+ * When its {@link TimeLimit} expires it reports its progress, and the host continues with another
+ * command (SBC-4 section 4.28.2). Owned by the session's shard.
  */
 final class RodCopy {
     private final CopyOperation copy;
@@ -17,7 +17,7 @@ final class RodCopy {
     private final long from;
     private final List<ByteRange> to;
 
-    /** Whole blocks of the ROD that there are for it. */
+    /** The ROD's bytes from the start offset, rounded up to whole blocks. */
     private final long available;
 
     private int range;
@@ -25,7 +25,7 @@ final class RodCopy {
     private final TimeLimit time;
 
     /**
-     * @param from where in the ROD it begins, in bytes
+     * @param from the byte offset in the ROD
      */
     RodCopy(CopyOperation copy, Rod rod, long from, List<ByteRange> to) {
         this.copy = copy;

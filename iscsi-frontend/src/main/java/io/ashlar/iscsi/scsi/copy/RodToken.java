@@ -23,8 +23,8 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * ROD tokens, SPC-4 section 5.17.6.5: 512 bytes by which hosts name data. What a token stands for
- * is in it, so that no node has to remember it; it is encrypted, and sealed by a key that only the
+ * ROD tokens, SPC-4 section 5.17.6.5: 512-byte handles for data. A token contains its own ranges,
+ * so that no node has to store it. They are encrypted and authenticated with a key that only the
  * cluster has (ADR 15).
  *
  * <pre>
@@ -36,7 +36,7 @@ import javax.crypto.spec.SecretKeySpec;
  * 128  TARGET DEVICE DESCRIPTOR, 128
  * 256  volume, 8; number of its copy point, 8; random, 32
  * 304  ranges, each: sector, 6; sectors, 4; encrypted
- * 480  HMAC-SHA-256 of all that stands before it
+ * 480  HMAC-SHA-256 of all preceding bytes
  * </pre>
  */
 final class RodToken {
@@ -48,13 +48,13 @@ final class RodToken {
     /** Block device zero ROD token, SBC-4 section 4.28.4. */
     static final long ZEROS = 0xFFFF_0001L;
 
-    /** Point in time copy, default, persistent and any: all are kept whatever is written. */
+    /** The point-in-time copy types: default, persistent and any. All survive later writes. */
     static final long POINT_IN_TIME = 0x0080_0000L;
 
     static final long PERSISTENT = 0x0080_0002L;
     static final long ANY = 0x0080_FFFFL;
 
-    /** ROD TOKEN LENGTH: what follows that field. */
+    /** ROD TOKEN LENGTH: the bytes after that field. */
     private static final int LENGTH = 0x01F8;
 
     private static final int CREATOR = 16;
@@ -78,9 +78,9 @@ final class RodToken {
     private RodToken() {}
 
     /**
-     * Makes one.
+     * Creates a token.
      *
-     * @param type one that {@link #isPointInTime}
+     * @param type a type for which {@link #isPointInTime} holds
      * @param ranges whole blocks of the unit, at most {@link TokenRanges#RANGES_MAX}
      */
     static byte[] make(
@@ -130,10 +130,7 @@ final class RodToken {
         System.arraycopy(naa, 0, token, at + 4, naa.length);
     }
 
-    /**
-     * Finds what a token stands for; one that is no good ends the task, as SPC-4 section
-     * 5.17.6.5.2.3 has it.
-     */
+    /** Resolves a token. An invalid one fails the task, per SPC-4 section 5.17.6.5.2.3. */
     static void find(byte[] token, UUID cluster, ScsiTask task, Consumer<Rod> found) {
         long type = Cdb.u32(token, 0);
         if (Cdb.u16(token, 6) != LENGTH) {
@@ -190,7 +187,7 @@ final class RodToken {
         found.accept(new Rod.Kept(point, ranges));
     }
 
-    /** Encrypts, or decrypts; the key is the token's own, so that a counter from 0 will do. */
+    /** Encrypts or decrypts. The key is unique to the token, so the counter can start at 0. */
     private static void encrypt(byte[] token, Secret key) {
         try {
             Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
@@ -208,7 +205,7 @@ final class RodToken {
         return hmac(derived(token, key, SEALING), Arrays.copyOf(token, SEAL));
     }
 
-    /** A key for one purpose and one token. */
+    /** Derives a key for one purpose and one token. */
     private static byte[] derived(byte[] token, Secret key, byte purpose) {
         byte[] of = Arrays.copyOfRange(token, NONCE - 1, NONCE + NONCE_BYTES);
         of[0] = purpose;

@@ -5,7 +5,7 @@ import io.ashlar.iscsi.scsi.task.ITNexus;
 import io.ashlar.volume.CopyPoint;
 import java.io.ByteArrayOutputStream;
 
-/** VPD page 8Fh, SPC-4 section 7.8.17: what the array copies by itself, and how much at a time. */
+/** VPD page 8Fh, SPC-4 section 7.8.17: the supported copy offloads and their limits. */
 public final class ThirdPartyCopyPage {
     private static final int BLOCK_ROD_LIMITS = 0x0000;
     private static final int SUPPORTED_COMMANDS = 0x0001;
@@ -19,7 +19,7 @@ public final class ThirdPartyCopyPage {
     /** A copy source or destination that is data of a ROD token. */
     private static final int IN_ROD_TOKEN = 0xF800;
 
-    /** What a copy by token moves within some hundred milliseconds. */
+    /** The amount that a token copy moves in a few hundred milliseconds. */
     private static final int OPTIMAL_BYTES = 64 * 1024 * 1024;
 
     private static final int TOKEN_IN = 0x02;
@@ -81,7 +81,7 @@ public final class ThirdPartyCopyPage {
         return data;
     }
 
-    /** SBC-4 section 6.6.9.3: what hosts look at before they use tokens. */
+    /** SBC-4 section 6.6.9.3: the limits that hosts check before using tokens. */
     private static byte[] blockLimits(int blockBytes) {
         byte[] data = new byte[32];
         Cdb.put16(data, 6, TokenRanges.RANGES_MAX);
@@ -92,7 +92,7 @@ public final class ThirdPartyCopyPage {
         return data;
     }
 
-    /** Where tokens are taken, the standard wants this one listed (section 7.8.17.7). */
+    /** The standard requires this ID if tokens are accepted (section 7.8.17.7). */
     private static byte[] deviceIds() {
         byte[] data = new byte[4];
         Cdb.put16(data, 0, 2);

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Block device range descriptors, SBC-4 section 5.12.3: which blocks a token stands for, or where
- * they are written. Limits are those of VPD page 8Fh.
+ * Block device range descriptors, SBC-4 section 5.12.3: a token's source ranges, or a write's
+ * destination ranges. Limits are those of VPD page 8Fh.
  *
  * <pre>
  * LOGICAL BLOCK ADDRESS, 8; NUMBER OF LOGICAL BLOCKS, 4; reserved, 4
@@ -26,9 +26,9 @@ final class TokenRanges {
     private TokenRanges() {}
 
     /**
-     * Reads a list; what is cut short at its end is left out, as are ranges of no blocks.
+     * Parses a list, omitting a truncated last descriptor and empty ranges.
      *
-     * @param at where its length stands, which is followed by the descriptors
+     * @param at the offset of its length field, which the descriptors follow
      */
     static List<ByteRange> parse(byte[] list, int at, LogicalUnit unit) throws Refusal {
         int length = Cdb.u16(list, at);

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * WRITE USING TOKEN, SBC-4 section 5.59: what a ROD token stands for is written by the array.
+ * WRITE USING TOKEN, SBC-4 section 5.59: the array writes the data behind a ROD token.
  *
  * <pre>
  * WRITE USING TOKEN DATA LENGTH, 2; IMMED and DEL_TKN, 1; reserved, 5; OFFSET INTO ROD, 8;
@@ -26,7 +26,7 @@ public final class TokenWrites {
     private static final int DATA_LENGTH_MIN = 0x226;
     private static final int IMMEDIATE = 0x01;
 
-    /** Of a list with as many descriptors as there may be, and one more that is too much. */
+    /** The size of a list with one descriptor more than the limit. */
     private static final int LIST_BYTES_MAX =
             HEADER_BYTES + (TokenRanges.RANGES_MAX + 1) * TokenRanges.DESCRIPTOR_BYTES;
 

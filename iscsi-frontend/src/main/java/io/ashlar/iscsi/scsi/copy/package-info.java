@@ -1,4 +1,4 @@
-/** Copies by the array: EXTENDED COPY, and copies by token. */
+/** Copy offload: EXTENDED COPY and token copies. */
 @NullMarked
 package io.ashlar.iscsi.scsi.copy;
 

@@ -12,8 +12,8 @@ import io.ashlar.volume.IoResult;
 
 /**
  * SEND DIAGNOSTIC, SPC-4 section 6.42, with the default self-test and the short one, which are the
- * same here: the first block is read by way of the volume's owner, as a host's would be. RECEIVE
- * DIAGNOSTIC RESULTS, section 6.28, has the page that lists the pages, and that is the only one.
+ * same here: they read the first block through the volume's owner, like a host read. RECEIVE
+ * DIAGNOSTIC RESULTS, section 6.28, supports only the page that lists the supported pages.
  */
 public final class Diagnostics {
     private static final int CODE_MASK = 0xE0;
@@ -23,10 +23,10 @@ public final class Diagnostics {
     private static final int PAGE_FORMAT = 0x10;
     private static final int PAGE_CODE_VALID = 0x01;
 
-    /** Supported Diagnostic Pages, section 7.2.4: itself. */
+    /** Supported Diagnostic Pages, section 7.2.4, which lists only itself. */
     private static final byte[] SUPPORTED = {0, 0, 0, 1, 0};
 
-    /** What asks for it: the page without its list. */
+    /** The size of the request for that page: its header. */
     private static final int PAGE_BYTES = 4;
 
     private Diagnostics() {}
@@ -42,7 +42,7 @@ public final class Diagnostics {
         } else if (!isKnown || length != 0) {
             task.check(Sense.INVALID_FIELD_IN_CDB);
         } else if (code == 0 && !isDefault) {
-            task.good(); // nothing is to be tested
+            task.good(); // no test requested
         } else {
             int bytes = unit.blockBytes();
             task.reserve(
@@ -66,7 +66,10 @@ public final class Diagnostics {
         }
     }
 
-    /** Without a page code it is what the last SEND DIAGNOSTIC asked for, so this one too. */
+    /**
+     * Without a page code, returns the page of the last SEND DIAGNOSTIC, which can only be this
+     * one.
+     */
     public static void receive(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         byte[] cdb = task.cdb();
         if ((cdb[1] & PAGE_CODE_VALID) != 0 && cdb[2] != 0) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of SPC-4 that tell what is there, and the few that only check. */
+/** The SPC-4 commands that describe units, and a few that only validate their arguments. */
 public final class Inquiries {
     static final String VENDOR = "ASHLAR";
     private static final String PRODUCT = "Volume";
@@ -51,7 +51,7 @@ public final class Inquiries {
 
     private Inquiries() {}
 
-    /** What a LUN without a logical unit answers, SAM-5 section 5.11. */
+    /** Answers a command for a LUN without a logical unit, SAM-5 section 5.11. */
     public static void withoutUnit(ITNexus nexus, int opcode, ScsiTask task) {
         switch (opcode) {
             case OPCODE_INQUIRY -> inquiry(nexus, null, task);
@@ -147,7 +147,7 @@ public final class Inquiries {
 
     /**
      * START STOP UNIT, SBC-3 section 5.25: there is nothing to spin, load or eject, and no power
-     * condition to choose. Who stops a unit wants what it has cached on stable storage before.
+     * condition to choose. A stop flushes the write cache.
      */
     public static void startStopUnit(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         int how = Cdb.u8(task.cdb(), 4);
@@ -165,7 +165,7 @@ public final class Inquiries {
         task.good();
     }
 
-    /** PRE-FETCH, SBC-3 section 5.8: reads are cached below as they come. */
+    /** PRE-FETCH, SBC-3 section 5.8: a no-op, since the page cache fills on demand. */
     public static void prefetch10(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         prefetch(unit, task, Cdb.u32(task.cdb(), 2), Cdb.u16(task.cdb(), 7));
     }

@@ -11,17 +11,17 @@ import io.ashlar.volume.VolumeTotals;
 import java.util.List;
 
 /**
- * LOG SENSE, SPC-4 section 6.8. Offered is only what can be told truly of a volume that many nodes
- * serve: it has no temperature, and the page of temperatures has a value that says so.
+ * LOG SENSE, SPC-4 section 6.8. Only values that are meaningful for a volume served by many nodes
+ * are reported. The temperature page has the value for "not available".
  *
  * <pre>
  * 00h      supported pages
  * 00h/FFh  supported pages and subpages
- * 02h, 03h write and read error counters: bytes, and errors that no copy could make good; what a
- *          copy has made good is counted by placement groups, not by volumes
- * 0Ch      logical block provisioning, SBC-4 section 6.4.5: how much room is left for all volumes
+ * 02h, 03h write and read error counters: bytes, and uncorrected errors; errors that another
+ *          replica corrected are counted per placement group, not per volume
+ * 0Ch      logical block provisioning, SBC-4 section 6.4.5: free space, shared by all volumes
  * 0Dh      temperature: not known
- * 19h      general statistics and performance: what hosts have done by all nodes
+ * 19h      general statistics and performance: host I/O, summed over all nodes
  * 2Fh      informational exceptions: none, and no temperature is known
  * </pre>
  */
@@ -52,13 +52,13 @@ public final class LogPages {
 
     private static final int UNCORRECTED = 6;
 
-    /** PC: cumulative values as they are now. Defaults and thresholds of counters are zero. */
+    /** PC: current cumulative values. Defaults and thresholds of counters are zero. */
     private static final int CURRENT_CUMULATIVE = 1;
 
     private static final int PARAMETER_HEADER_BYTES = 4;
     private static final byte NO_TEMPERATURE = (byte) 0xFF;
 
-    /** Times are told in units of ten to the power of minus this, in seconds. */
+    /** Times are reported in units of 10 to the minus this power of seconds. */
     private static final int INTERVAL_EXPONENT = 6;
 
     private static final long INTERVAL_NANOS = 1_000;
@@ -71,12 +71,12 @@ public final class LogPages {
     /** Available Provisioning Resource Percentage. */
     private static final int AVAILABLE_PERCENT = 3;
 
-    /** SCOPE: what other volumes take counts, too. */
+    /** SCOPE: the resources are shared with other volumes. */
     private static final byte SHARED_BY_UNITS = 2;
 
     /** Page and subpage codes. */
     private record Page(int code, int subpage) {
-        /** Whether it counts what all nodes have done. */
+        /** Whether the page needs totals from all nodes. */
         boolean isCounted() {
             return code == STATISTICS || code == WRITE_ERRORS || code == READ_ERRORS;
         }
@@ -166,7 +166,7 @@ public final class LogPages {
         return body;
     }
 
-    /** In order of their codes; none of what is a list of pages. */
+    /** Returns a page's parameters in code order; none for the lists of pages. */
     private static List<Parameter> parameters(Page page, ITNexus nexus, LogicalUnit unit) {
         return switch (page.code) {
             case PROVISIONING -> {
@@ -176,13 +176,13 @@ public final class LogPages {
                         resources(USED_COUNT, Thresholds.used(room)),
                         resources(AVAILABLE_PERCENT, (long) room.freePercent() << Short.SIZE));
             }
-            // of the unit, and the highest at which it may work
+            // the current and the reference temperature
             case TEMPERATURE ->
                     List.of(
                             Parameter.listed(0, (byte) 0, NO_TEMPERATURE),
                             Parameter.listed(1, (byte) 0, NO_TEMPERATURE));
-            // no additional sense code, no temperature, and in the byte that is left to vendors,
-            // where tools look for its threshold, none either
+            // no additional sense code, no temperature, and no threshold in the vendor-specific
+            // byte where tools expect it
             case EXCEPTIONS ->
                     List.of(
                             Parameter.listed(
@@ -215,8 +215,8 @@ public final class LogPages {
     }
 
     /**
-     * SPC-4 section 7.3.6: general access statistics, idle time, and the interval in which times
-     * are told, a microsecond. There are no command priorities, so nothing is weighted.
+     * SPC-4 section 7.3.6: general access statistics, idle time, and the time unit, a microsecond.
+     * There are no command priorities, so nothing is weighted.
      */
     private static List<Parameter> statistics(VolumeTotals totals, int blockBytes) {
         VolumeTotals.Work reads = totals.reads();

@@ -12,22 +12,22 @@ import java.util.List;
 
 /**
  * The mode pages, SPC-4 section 7.5 and SBC-3 section 6.4, and MODE SENSE (6) and (10), SPC-4
- * sections 6.13 and 6.14. {@link ModeSelects} changes what can be changed. Nothing is saved.
+ * sections 6.13 and 6.14. {@link ModeSelects} sets the changeable fields. Nothing is saved.
  *
  * <pre>
- * 01h     read-write error recovery     AWRE, ARRE: what is damaged is replaced from another copy;
+ * 01h     read-write error recovery     AWRE, ARRE: corrupt blocks are repaired from a replica;
  *                                       LBPERE: thresholds are reported
- * 02h     disconnect-reconnect          nothing: limits of data are negotiated at login
- * 08h     caching                       WCE=0: nothing volatile holds what was acknowledged; or
- *                                       WCE=1, as the volume's durability has it (ADR 19)
+ * 02h     disconnect-reconnect          empty: transfer limits are negotiated at login
+ * 08h     caching                       WCE=0: acknowledged writes are durable; or
+ *                                       WCE=1, depending on the volume's durability (ADR 19)
  * 0Ah     control                       shared task set, unrestricted reordering; D_SENSE and TAS
- *                                       can be changed, for the I_T nexus that does (VPD page 87h),
+ *                                       can be changed, per I_T nexus (VPD page 87h),
  *                                       and SWP, for all
  * 0Ah/01h control extension             IALUAE: the target changes access states by itself;
  *                                       TCMOS: its time is not set by hosts
  * 1Ah     power condition               no timers: a volume never sleeps
  * 1Ch     informational exceptions      DEXCPT: none are reported
- * 1Ch/02h logical block provisioning    one threshold, on what is left, that warns all nexuses
+ * 1Ch/02h logical block provisioning    one threshold, on free space, that warns all nexuses
  * 3Fh     all of them; subpage FFh: with subpages
  * </pre>
  */
@@ -40,17 +40,17 @@ public final class ModePages {
 
     static final int CONTROL = 0x0A;
 
-    /** Where the control page has D_SENSE. */
+    /** The offset of D_SENSE in the control page. */
     static final int D_SENSE_AT = 2;
 
     static final int D_SENSE = 0x04;
 
-    /** Where it has SWP: the unit is protected from being written, by anybody. */
+    /** The offset of SWP, which write-protects the unit for all hosts. */
     static final int SWP_AT = 4;
 
     static final int SWP = 0x08;
 
-    /** Where it has TAS. */
+    /** The offset of TAS. */
     static final int TAS_AT = 5;
 
     static final int TAS = 0x40;
@@ -70,10 +70,10 @@ public final class ModePages {
     private static final int LBPERE_AT = 7;
     private static final int LBPERE = 0x80;
 
-    /** ENABLED; of a number of sets, and armed while what is left decreases, as 0 has it. */
+    /** ENABLED. The zero bits mean a count of threshold sets, armed on a decrease. */
     private static final int THRESHOLD_ENABLED = 0x80;
 
-    /** THRESHOLD RESOURCE: what is left, as parameter 0001h of log page 0Ch. */
+    /** THRESHOLD RESOURCE: the available space, as in parameter 0001h of log page 0Ch. */
     private static final int AVAILABLE = 1;
 
     /** SPF: the page has a subpage code and a length of two bytes. */
@@ -85,7 +85,7 @@ public final class ModePages {
     private static final int DPO_FUA = 0x10;
     public static final Sense SAVING_NOT_SUPPORTED = new Sense(Sense.ILLEGAL_REQUEST_KEY, 0x3900);
 
-    /** Which values MODE SENSE asks for; saved ones (3) do not exist. */
+    /** The values that MODE SENSE requests. Saved values (3) are not supported. */
     enum Values {
         CURRENT,
         CHANGEABLE,
@@ -93,17 +93,17 @@ public final class ModePages {
     }
 
     /**
-     * A page that is there.
+     * A supported page.
      *
-     * @param bytes of the whole page
+     * @param bytes the size of the whole page
      */
     record Page(int code, int subpage, int bytes) {
-        /** Whether a page and a subpage code, each perhaps standing for all, mean this one. */
+        /** Whether a page and subpage code, possibly wildcards, select this page. */
         boolean isMeantBy(int page, int sub) {
             return (page == ALL || page == code) && (sub == ALL_SUBPAGES || sub == subpage);
         }
 
-        /** The page as it is read, its header included. */
+        /** Encodes the page, including its header. */
         byte[] encode(Values values, ITNexus nexus, LogicalUnit unit) {
             byte[] page = new byte[bytes];
             page[0] = (byte) code;
@@ -162,7 +162,7 @@ public final class ModePages {
         }
     }
 
-    /** In the order in which they are told. */
+    /** In reporting order. */
     static final List<Page> PAGES =
             List.of(
                     new Page(ERROR_RECOVERY, 0, 12),
@@ -195,7 +195,7 @@ public final class ModePages {
             return;
         }
         Values values = Values.values()[control];
-        nexus.refresh(); // by now the unit may be protected
+        nexus.refresh(); // write protection may have changed
         ByteArrayOutputStream pages = new ByteArrayOutputStream();
         boolean isOneSubpageOfAll = page == ALL && subpage != 0 && subpage != ALL_SUBPAGES;
         for (Page each : PAGES) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * MODE SELECT (6) and (10), SPC-4 sections 6.11 and 6.12. All pages of a list are checked before
- * any takes effect. A page must be whole, and equal to the current one but for what {@link
- * ModePages} tells as changeable; anything else is INVALID FIELD IN PARAMETER LIST.
+ * any takes effect. A page must be whole, and equal to the current one except in the fields that
+ * {@link ModePages} reports as changeable; anything else is INVALID FIELD IN PARAMETER LIST.
  */
 public final class ModeSelects {
     private static final int PAGE_FORMAT = 0x10;
@@ -26,7 +26,7 @@ public final class ModeSelects {
 
     private static final int PAGE_CODE_MASK = 0x3F;
 
-    /** What can be set of the control page. */
+    /** The changeable fields of the control page. */
     private record Control(boolean descriptorSense, boolean taskAborted, boolean isProtected) {
         static Control at(byte[] list, int at) {
             return new Control(
@@ -53,7 +53,7 @@ public final class ModeSelects {
             return;
         }
         if ((task.cdb()[1] & PAGE_FORMAT) == 0) {
-            // the list would be of a vendor's own format
+            // a vendor-specific list format
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
@@ -85,10 +85,10 @@ public final class ModeSelects {
     }
 
     /**
-     * Protection from writes is the volume's, and holds by every node when this is answered. So the
-     * owner is asked for it even if it stands already: writes may be under way still. Only where
-     * nobody protects the volume, and nobody is to, there is nothing to do; and that is looked up
-     * now, since this node may hear late of what others did.
+     * Write protection belongs to the volume, and must apply on every node when this completes. So
+     * the change goes to the owner even if it is already set, since writes may still be in flight.
+     * It is skipped only if protection is off and stays off, which is checked after a read barrier
+     * since this node's view may be stale.
      */
     private static void set(ITNexus nexus, LogicalUnit unit, ScsiTask task, Control wanted) {
         VolumeId volume = unit.volume().id();
@@ -112,13 +112,13 @@ public final class ModeSelects {
                                         volume,
                                         new ReservationChange.Protect(
                                                 nexus.nexus(), wanted.isProtected())),
-                                // so that this node shows it, too
+                                // wait until this node's view has it too
                                 _ -> task.reservations(volume, _ -> done.run()));
                     }
                 });
     }
 
-    /** What a list asks for; null if it has no control page. */
+    /** Parses a list. Returns null if it has no control page. */
     private static @Nullable Control parse(
             ITNexus nexus, LogicalUnit unit, byte[] list, int headerBytes) throws Refusal {
         boolean isLong = headerBytes == 8 && (list[4] & LONG_LBA) != 0;
@@ -174,8 +174,8 @@ public final class ModeSelects {
     }
 
     /**
-     * Whether a block descriptor asks for what there is, SBC-3 section 6.4.2: neither size nor
-     * length of block can be changed. No blocks, or all ones, mean the present size.
+     * Whether a block descriptor matches the unit, SBC-3 section 6.4.2. Neither the capacity nor
+     * the block size can be changed. A block count of 0 or all ones means the current capacity.
      */
     private static boolean isAsItIs(LogicalUnit unit, byte[] list, int at, boolean isLong) {
         long blocks = isLong ? Cdb.i64(list, at) : Cdb.u32(list, at);

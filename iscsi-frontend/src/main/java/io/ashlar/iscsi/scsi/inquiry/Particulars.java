@@ -10,18 +10,18 @@ import java.util.Arrays;
 
 /**
  * REPORT IDENTIFYING INFORMATION and REPORT TIMESTAMP, SPC-4 sections 6.32 and 6.38. Hosts can set
- * neither: names are an administrator's to give, and nodes have a clock of their own.
+ * neither: the administrator names volumes, and nodes have their own clocks.
  */
 public final class Particulars {
     private static final int INFORMATION_TYPE_AT = 10;
 
-    /** Information types, SPC-4 section 5.6, as they stand in the CDB: with a bit 0 below them. */
+    /** Information types, SPC-4 section 5.6, shifted left by one bit as in the CDB. */
     private static final int BINARY = 0x00;
 
     private static final int TEXT = 0x04;
     private static final int SUPPORTED = 0xFE;
 
-    /** Most that may be told of either type. */
+    /** The maximum length of each type. */
     private static final int BINARY_BYTES_MAX = 64;
 
     private static final int TEXT_BYTES_MAX = 256;
@@ -32,7 +32,9 @@ public final class Particulars {
 
     private Particulars() {}
 
-    /** The text is the volume's name; the other type is for what a host would have set. */
+    /**
+     * The text information is the volume's name. The other type is host-assigned, and so is empty.
+     */
     public static void identify(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         byte[] information =
                 switch (Cdb.u8(task.cdb(), INFORMATION_TYPE_AT)) {
@@ -51,7 +53,7 @@ public final class Particulars {
         task.respond(data, Cdb.u32(task.cdb(), 6));
     }
 
-    /** UTF-8, ended by a zero; names of volumes are far shorter than it may be. */
+    /** Null-terminated UTF-8. Volume names are far below the length limit. */
     private static byte[] text(String name) {
         byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
         return Arrays.copyOf(utf8, utf8.length + 1);

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SET TARGET PORT GROUPS, SPC-4 section 6.45: a host chooses the volume's owner, where the cluster
- * lets hosts do that. A volume has one owner, so exactly one group may be active/optimized
- * afterwards, and what else a list asks for must be what follows from that.
+ * SET TARGET PORT GROUPS, SPC-4 section 6.45: a host chooses the volume's owner, if explicit ALUA
+ * is enabled. A volume has one owner, so exactly one group must be active/optimized afterwards, and
+ * the rest of the list must be consistent with that.
  */
 public final class PortGroupChanges {
     private static final int HEADER_BYTES = 4;
     private static final int DESCRIPTOR_BYTES = 4;
     private static final int STATE_MASK = 0x0F;
 
-    /** A descriptor for each group that a target can have, and then some. */
+    /** More than enough for a descriptor per possible group. */
     private static final int LIST_BYTES_MAX = 64 * 1024;
 
     private PortGroupChanges() {}
@@ -33,7 +33,7 @@ public final class PortGroupChanges {
     public static void set(ITNexus nexus, LogicalUnit unit, ScsiTask task) {
         long length = Cdb.u32(task.cdb(), 6);
         if (length == 0) {
-            task.good(); // no change is asked for, and that is no error
+            task.good(); // an empty list is not an error
             return;
         }
         if (length > LIST_BYTES_MAX
@@ -63,7 +63,7 @@ public final class PortGroupChanges {
         }
     }
 
-    /** The state asked for, by group; null if the list asks for what cannot be. */
+    /** Returns the requested state by group, or null if the list is invalid. */
     private static @Nullable SortedMap<NodeId, Integer> wanted(
             byte[] list, SortedMap<NodeId, PathState> paths) {
         SortedMap<NodeId, Integer> wanted = new TreeMap<>();
@@ -83,7 +83,7 @@ public final class PortGroupChanges {
         return wanted;
     }
 
-    /** The one group that is to be active/optimized; null if it would be none, or many. */
+    /** Returns the group that is to be active/optimized, or null unless there is exactly one. */
     private static @Nullable NodeId optimized(
             SortedMap<NodeId, Integer> wanted, SortedMap<NodeId, PathState> paths) {
         List<NodeId> asked = new ArrayList<>();
@@ -95,7 +95,7 @@ public final class PortGroupChanges {
         if (!asked.isEmpty()) {
             return asked.size() == 1 ? asked.getFirst() : null;
         }
-        // the present one stays if nobody wants it to be something else
+        // the current one stays unless the list changes its state
         for (Map.Entry<NodeId, PathState> path : paths.entrySet()) {
             if (path.getValue() == PathState.OPTIMIZED && !wanted.containsKey(path.getKey())) {
                 return path.getKey();
@@ -107,7 +107,7 @@ public final class PortGroupChanges {
     private static void onResult(ScsiTask task, MoveResult result) {
         switch (result.code()) {
             case MOVED, ALREADY_OWNER -> task.good();
-            // it may still happen: the host looks again
+            // the move may still succeed, so the host should query again
             case IN_PROGRESS, NOT_SERVING, UNKNOWN -> task.check(Sense.IN_TRANSITION);
             case NO_SUCH_VOLUME -> task.check(Sense.NO_SUCH_LUN);
             case NO_SUCH_NODE -> task.check(Sense.INVALID_FIELD_IN_LIST);

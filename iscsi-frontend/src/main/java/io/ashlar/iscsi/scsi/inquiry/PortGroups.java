@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * REPORT TARGET PORT GROUPS, SPC-4 section 6.37: one group per node, the group's number and its
- * only port's being the node's id, so every node tells the same.
+ * REPORT TARGET PORT GROUPS, SPC-4 section 6.37: one group per node, with one port. Both are
+ * numbered with the node's id, so all nodes report the same.
  */
 public final class PortGroups {
     private static final int PARAMETER_FORMAT_MASK = 0xE0;
@@ -25,10 +25,10 @@ public final class PortGroups {
     /** T_SUP, U_SUP, AN_SUP, AO_SUP: the states that a group can be in. */
     private static final int SUPPORTED_STATES = 0x80 | 0x08 | 0x02 | 0x01;
 
-    /** The state was changed by the target itself (implicitly). With explicit ALUA nobody knows. */
+    /** The target changed the state implicitly. With explicit ALUA, the cause is not tracked. */
     private static final int CHANGED_BY_TARGET = 2;
 
-    /** How long a change may take, in seconds, for the initiator's patience. */
+    /** The implicit transition time reported to initiators, in seconds. */
     private static final int TRANSITION_SECONDS = 30;
 
     private static final int DESCRIPTOR_BYTES = 12;

@@ -21,8 +21,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vital product data pages, SPC-4 section 7.8 and SBC-3 section 6.5. What identifies a volume comes
- * from its identity alone, so that it is the same by every node, for ever.
+ * Vital product data pages, SPC-4 section 7.8 and SBC-3 section 6.5. A volume's identifiers derive
+ * only from its identity, so they are permanent and equal on every node.
  */
 final class VitalProductData {
     private static final int SUPPORTED = 0x00;
@@ -52,10 +52,13 @@ final class VitalProductData {
     private static final int NO_UNIT = 0x7F;
     private static final int PAGE_HEADER_BYTES = 4;
 
-    /** What its length can say. */
+    /** The maximum of the page length field. */
     private static final int PAGE_BYTES_MAX = 0xFFFF;
 
-    /** Of a SCSI port that is no initiator's, up to its target port descriptors. */
+    /**
+     * The size of a SCSI port descriptor without an initiator port, up to its target port
+     * descriptors.
+     */
     private static final int PORT_HEADER_BYTES = 12;
 
     /** Fields of a designation descriptor, SPC-4 section 7.8.6. */
@@ -90,7 +93,7 @@ final class VitalProductData {
 
     private VitalProductData() {}
 
-    /** The whole page; null if there is no such page. Without a unit only page 00h is there. */
+    /** Returns a whole page, or null if it is unsupported. Without a unit, only page 00h exists. */
     static byte @Nullable [] page(ITNexus nexus, @Nullable LogicalUnit unit, int page) {
         if (unit == null) {
             return page == SUPPORTED
@@ -171,7 +174,7 @@ final class VitalProductData {
             Cdb.put16(header, 2, node.value());
             Cdb.put16(header, PORT_HEADER_BYTES - 2, port.size());
             if (page.size() + header.length + port.size() > PAGE_BYTES_MAX) {
-                break; // some 700 nodes; the port groups name the others
+                break; // at about 700 nodes; the port groups still list the rest
             }
             page.writeBytes(header);
             page.writeBytes(port.toByteArray());
@@ -179,7 +182,7 @@ final class VitalProductData {
         return page.toByteArray();
     }
 
-    /** UTF-8, ended and padded with zeros to a multiple of four, SPC-4 section 7.8.6.11. */
+    /** Null-terminated UTF-8, padded to a multiple of four, SPC-4 section 7.8.6.11. */
     private static byte[] name(String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         return Arrays.copyOf(utf8, (utf8.length + 4) & ~3);
@@ -203,7 +206,7 @@ final class VitalProductData {
         return body;
     }
 
-    /** What a host sets in the control page holds for its own nexus; no other page changes. */
+    /** The control page is per nexus. No other page is changeable. */
     private static byte[] modePagePolicy() {
         return new byte[] {
             ModePages.CONTROL,

@@ -1,6 +1,6 @@
 /**
- * The commands that tell what a unit is and does, and that set it: INQUIRY with its pages, mode and
- * log pages, diagnostics, target port groups.
+ * The commands that describe and configure a unit: INQUIRY with its VPD pages, mode and log pages,
+ * diagnostics, and target port groups.
  */
 @NullMarked
 package io.ashlar.iscsi.scsi.inquiry;

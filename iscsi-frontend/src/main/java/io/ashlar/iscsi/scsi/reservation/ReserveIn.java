@@ -14,7 +14,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.Map;
 import java.util.function.Function;
 
-/** PERSISTENT RESERVE IN, SPC-4 section 6.15: the table as SCSI sees it, from any node the same. */
+/**
+ * PERSISTENT RESERVE IN, SPC-4 section 6.15: reports the reservation table, identically from every
+ * node.
+ */
 public final class ReserveIn {
     private static final int HEADER_BYTES = 8;
     private static final int RESERVATION_BYTES = 16;

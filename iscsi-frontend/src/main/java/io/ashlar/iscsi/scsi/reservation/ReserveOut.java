@@ -15,9 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PERSISTENT RESERVE OUT, SPC-4 section 6.16. What is stored always survives loss of power, so
- * APTPL changes nothing. The volume's owner decides; here is only looked at what makes no sense by
- * itself.
+ * PERSISTENT RESERVE OUT, SPC-4 section 6.16. Reservations always survive a power loss, so APTPL
+ * has no effect. This class only validates the parameters; the volume's owner applies the change.
  */
 public final class ReserveOut {
     private static final int LIST_BYTES = 24;
@@ -26,7 +25,7 @@ public final class ReserveOut {
     private static final int ALL_TG_PT = 0x04;
     private static final int UNREG = 0x02;
 
-    /** Longer lists are refused: so many TransportIDs are no command's. */
+    /** The longest accepted list. No valid command has that many TransportIDs. */
     private static final int LIST_BYTES_MAX = 32 * 1024;
 
     private ReserveOut() {}
@@ -94,7 +93,10 @@ public final class ReserveOut {
 
     // ---- the parameter list
 
-    /** Gets the list, makes a change of it, and has it done; no change means the task has ended. */
+    /**
+     * Receives and parses the list, and submits the change. A null change means that the parser
+     * completed the task.
+     */
     private static void receive(
             ITNexus nexus,
             LogicalUnit unit,
@@ -123,7 +125,7 @@ public final class ReserveOut {
                 });
     }
 
-    /** The same for a list that names no ports. */
+    /** Like {@link #receive}, for a list without ports. */
     private static void receivePlain(
             ITNexus nexus,
             LogicalUnit unit,
@@ -170,7 +172,7 @@ public final class ReserveOut {
                 others);
     }
 
-    /** Whether all of them could be read; if not, the task has ended. */
+    /** Parses the TransportIDs. If one is invalid, completes the task and returns false. */
     private static boolean addPorts(ScsiTask task, byte[] list, List<String> others) {
         int at = LIST_BYTES + 4;
         if (list.length < at || Cdb.u32(list, LIST_BYTES) != list.length - at) {
@@ -220,7 +222,7 @@ public final class ReserveOut {
     private static ReservationType type(ScsiTask task) {
         ReservationType type = typeOrNull(task);
         if (type == null) {
-            throw new IllegalStateException("the type was not looked at");
+            throw new IllegalStateException("the type was not validated");
         }
         return type;
     }

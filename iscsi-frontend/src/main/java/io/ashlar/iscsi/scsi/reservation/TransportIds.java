@@ -20,7 +20,7 @@ public final class TransportIds {
     private static final int HEADER_BYTES = 4;
     private static final int BYTES_MIN = 24;
 
-    /** What follows the header: a name of 223 letters, the ISID, zeros. */
+    /** The maximum size after the header: a name of 223 characters, the ISID, and padding. */
     private static final int NAME_BYTES_MAX = 244;
 
     private static final String SEPARATOR = ",i,0x";
@@ -28,7 +28,10 @@ public final class TransportIds {
 
     private TransportIds() {}
 
-    /** SPC-4 has none for an NVMe host: it gets "no specific protocol" and its host identifier. */
+    /**
+     * SPC-4 defines no TransportID for an NVMe host, so it gets "no specific protocol" and its host
+     * identifier.
+     */
     static byte[] encode(Nexus registrant) {
         if (!registrant.isNvmeHost()) {
             return encode(registrant.initiatorPort());
@@ -50,7 +53,7 @@ public final class TransportIds {
         return bytes;
     }
 
-    /** Bytes of the one that begins there; 0 if there is no whole one. */
+    /** Returns the size of the TransportID at an offset, or 0 if it is incomplete or invalid. */
     static int bytesAt(byte[] list, int at, int end) {
         if (end - at < BYTES_MIN) {
             return 0;
@@ -64,7 +67,7 @@ public final class TransportIds {
                 : bytes;
     }
 
-    /** The initiator port; null if it is none of iSCSI. */
+    /** Decodes the initiator port, or returns null if it is not a valid iSCSI port. */
     static @Nullable String decode(byte[] list, int at, int bytes) {
         if ((list[at] & 0xFF) != PORT_FORMAT_ISCSI) {
             return null;

@@ -2,7 +2,7 @@ package io.ashlar.iscsi.scsi.task;
 
 import java.util.UUID;
 
-/** How a volume is named to hosts, SPC-4 section 7.8.6: by its identity alone. */
+/** A volume's designators, SPC-4 section 7.8.6, derived only from its identity. */
 public final class Designators {
     /** Code set. */
     public static final int BINARY = 1;
@@ -18,7 +18,10 @@ public final class Designators {
 
     private Designators() {}
 
-    /** NAA identifier of 16 bytes; what is left of the identity after 100 bits is in the serial. */
+    /**
+     * Returns the 16-byte NAA identifier, with 100 bits of the identity. The serial number has all
+     * of it.
+     */
     public static byte[] naa(UUID identity) {
         byte[] naa = new byte[16];
         long high = identity.getMostSignificantBits();

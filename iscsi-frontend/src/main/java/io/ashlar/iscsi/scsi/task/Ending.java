@@ -3,15 +3,15 @@ package io.ashlar.iscsi.scsi.task;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a command ends.
+ * A command's completion.
  *
- * @param status of {@link ScsiStatus}
- * @param sense with CHECK CONDITION, else null
+ * @param status a {@link ScsiStatus}
+ * @param sense set for CHECK CONDITION, else null
  */
 public record Ending(int status, @Nullable Sense sense) {
     public static final Ending GOOD = new Ending(ScsiStatus.GOOD, null);
 
-    /** Another I_T nexus, or the application client, has ended it. */
+    /** Aborted by another I_T nexus, or by the application client. */
     static final Ending ABORTED = new Ending(ScsiStatus.TASK_ABORTED, null);
 
     public static Ending check(Sense sense) {
@@ -22,7 +22,7 @@ public record Ending(int status, @Nullable Sense sense) {
         return new Ending(status, null);
     }
 
-    /** Ends a task so. */
+    /** Completes a task with this status. */
     public void tell(ScsiTask task) {
         if (sense != null) {
             task.check(sense);

@@ -10,16 +10,16 @@ public final class ErrorMapping {
     private ErrorMapping() {}
 
     /**
-     * Ends the task with what the error means.
+     * Completes a task with the status for an error.
      *
-     * @param othersInTaskSet whether the task set holds other commands: TASK SET FULL tells an
-     *     initiator to wait for one of them, which needs one
+     * @param othersInTaskSet whether the task set has other commands, which TASK SET FULL requires
+     *     since the initiator waits for one to complete
      */
     public static void fail(ScsiTask task, IoError error, boolean othersInTaskSet) {
         ending(error, othersInTaskSet).tell(task);
     }
 
-    /** What the error means; {@code othersInTaskSet} as in {@link #fail}. */
+    /** Returns the status for an error. See {@link #fail} for {@code othersInTaskSet}. */
     public static Ending ending(IoError error, boolean othersInTaskSet) {
         return switch (error) {
             case OUT_OF_RANGE -> Ending.check(Sense.LBA_OUT_OF_RANGE);

@@ -9,11 +9,11 @@ import io.ashlar.volume.VolumeService;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** The I_T nexus by which a command came, as what carries the command out sees it. */
+/** A command's I_T nexus, as handlers use it. */
 public interface ITNexus {
     VolumeService volumes();
 
-    /** Who this is for reservations. */
+    /** Returns the nexus's identity for reservations. */
     Nexus nexus();
 
     String targetName();
@@ -25,12 +25,12 @@ public interface ITNexus {
     /** All units, by number. */
     SortedMap<Integer, LogicalUnit> units();
 
-    /** Takes over what is mapped now; units that stay keep their unit attentions. */
+    /** Reloads the mappings. Remaining units keep their unit attentions. */
     void refresh();
 
     /** The service actions that an operation code has. */
     int[] actions(int opcode);
 
-    /** Hands an I/O down; an error ends the task. */
+    /** Submits an I/O. An error completes the task. */
     void submit(ScsiTask task, IoRequest request, Consumer<IoResult.Done> done);
 }

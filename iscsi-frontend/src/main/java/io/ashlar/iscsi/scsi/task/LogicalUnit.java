@@ -5,7 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A volume as one I_T nexus sees it (I_T_L nexus), with its pending unit attentions. */
 public final class LogicalUnit {
-    /** Whoever's commands are aborted by others is told at once (docs/adr/0012). */
+    /**
+     * By default, commands aborted by another nexus complete immediately with TASK ABORTED (ADR
+     * 12).
+     */
     public static final boolean TAS_BY_DEFAULT = true;
 
     private final int number;
@@ -55,7 +58,7 @@ public final class LogicalUnit {
         descriptorSense = isSet;
     }
 
-    /** TAS, likewise. */
+    /** TAS of the control mode page, as this nexus has set it. */
     public boolean hasTaskAborted() {
         return taskAborted;
     }
@@ -82,7 +85,7 @@ public final class LogicalUnit {
         pending &= ~condition.bit();
     }
 
-    /** The one to be told first, which stays; null if there is none. */
+    /** Returns the highest-priority unit attention without clearing it, or null. */
     public @Nullable UnitAttention firstAttention() {
         return pending == 0 ? null : UnitAttention.values()[Integer.numberOfTrailingZeros(pending)];
     }
@@ -91,7 +94,7 @@ public final class LogicalUnit {
         return Integer.bitCount(pending);
     }
 
-    /** Takes the one to be told first; null if there is none. */
+    /** Returns and clears the highest-priority unit attention, or returns null. */
     public @Nullable Sense takeAttention() {
         UnitAttention first = firstAttention();
         if (first == null) {

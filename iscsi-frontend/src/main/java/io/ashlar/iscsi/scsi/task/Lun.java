@@ -16,9 +16,9 @@ public final class Lun {
     private Lun() {}
 
     /**
-     * The number, whatever method writes it, or -1 if it names no unit that could be here. There is
-     * one level and nothing behind it, so what the first three methods call a bus or a target is
-     * the upper part of the number: libiscsi and QEMU write 256 as unit 0 on bus 1.
+     * Decodes a LUN in any addressing method, or returns -1 if it cannot be a unit here. There is
+     * only one level, so the bus or target field of the first three methods is the upper part of
+     * the number: libiscsi and QEMU encode 256 as unit 0 on bus 1.
      */
     public static int decode(long lun) {
         int first = (int) (lun >>> 48);
@@ -35,7 +35,9 @@ public final class Lun {
         return number <= NUMBER_MAX ? (int) number : -1;
     }
 
-    /** Peripheral addressing where it can be, as initiators expect, else flat. */
+    /**
+     * Uses peripheral addressing if possible, as initiators expect, and flat addressing otherwise.
+     */
     public static long encode(int number) {
         int method = number <= PERIPHERAL_MAX ? PERIPHERAL : FLAT;
         return (long) (method << 14 | number) << 48;

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.task;
 
-/** What is wrong with the parameter list of a command. */
+/** An invalid parameter list. */
 public final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
     private final transient Sense sense;

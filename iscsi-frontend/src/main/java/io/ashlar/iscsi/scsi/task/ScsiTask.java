@@ -14,67 +14,63 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One command as the command set sees it: the transport below it moves data and status. Of {@link
+ * A command as its handler sees it; the transport moves its data and status. Exactly one of {@link
  * #good}, {@link #goodWith}, {@link #check}, {@link #checkBehind}, {@link #status} and {@link
- * #abortedByOther} exactly one is called, once. A task that is aborted meanwhile swallows all
- * further calls, and its continuations do not run.
+ * #abortedByOther} must be called, once. An aborted task ignores all further calls, and its
+ * continuations do not run.
  */
 public interface ScsiTask {
-    /** At least 16 bytes; what is not sent is zero. */
+    /** Returns at least 16 bytes, padded with zeros. */
     byte[] cdb();
 
     /** The logical unit number as the initiator sent it. */
     long lun();
 
-    /** How much data the initiator has for the command, bytes; 0 if it only reads. */
+    /** Returns the initiator's expected Data-Out length in bytes; 0 for a read. */
     long offeredBytes();
 
     /** Whether its session has the task management functions of RFC 7144. */
     boolean hasQueries();
 
-    /** Whether it has ended, or was aborted. */
+    /** Whether it has completed or was aborted. */
     boolean isOver();
 
     /** Whether other commands are in progress in this session. */
     boolean hasCompany();
 
     /**
-     * Gets {@code bytes} of data from the initiator, or all if it has less, then runs {@code next}.
-     * What a command gets counts as its transfer length, so call this once, before any {@link
-     * #submit}.
+     * Receives up to {@code bytes} of data from the initiator, then runs {@code next}. That amount
+     * is the command's transfer length, so call this once, before any {@link #submit}.
      */
     void receive(int bytes, Runnable next);
 
-    /** What was received. The array is given away: nobody writes to it any more. */
+    /** Returns the received data. Ownership of the array passes to the caller. */
     Payload received();
 
     /**
-     * Runs {@code next} when there is memory for {@code bytes} of data from below. What was
-     * received is given up by that.
+     * Runs {@code next} once memory for {@code bytes} of read data is reserved. This releases the
+     * received data.
      */
     void reserve(int bytes, Runnable next);
 
-    /** Hands an I/O down. At most one at a time. */
+    /** Submits an I/O. At most one at a time. */
     void submit(IoRequest request, Consumer<IoResult> done);
 
-    /** Whether reservations let this session do such a thing, as this node knows them. */
+    /** Whether the reservations in this node's view allow this kind of access by this session. */
     boolean isPermitted(VolumeId volume, AccessKind kind);
 
-    /**
-     * Asks for the volume's reservations, not older than this call; none if the cluster cannot be
-     * asked.
-     */
+    /** Reads the volume's reservations, linearizably. Empty if the cluster is unreachable. */
     void reservations(VolumeId volume, Consumer<Optional<ReservationTable>> done);
 
-    /** Looks for what was kept of a volume, as {@link io.ashlar.volume.Association#copyPoint}. */
+    /** Looks up a copy point, as in {@link io.ashlar.volume.Association#copyPoint}. */
     void copyPoint(VolumeId volume, long number, Consumer<Optional<CopyPoint>> done);
 
-    /** Asks what hosts have done with the volume by all nodes; takes half a second at most. */
+    /** Collects the volume's I/O totals from all nodes, within half a second. */
     void totals(VolumeId volume, Consumer<VolumeTotals> done);
 
     /**
-     * Has a node own the volume. The outcome comes when that node serves, or it is clear why it
-     * does not; a task that is aborted meanwhile takes nothing back.
+     * Moves the volume's ownership to a node. Completes when that node is serving, or the move has
+     * failed. Aborting the task does not cancel the move.
      */
     void move(VolumeId volume, NodeId target, Consumer<MoveResult> done);
 
@@ -82,18 +78,18 @@ public interface ScsiTask {
     void good();
 
     /**
-     * GOOD, ahead of what the command has begun: that goes on in the background until one of the
-     * methods above and below ends it, which tells nobody.
+     * Sends GOOD early. The operation continues in the background until one of the completion
+     * methods is called, which then sends nothing.
      */
     void goodAhead();
 
-    /** Runs {@code next} after so long, unless it is over by then. */
+    /** Runs {@code next} after a delay, unless the task has completed by then. */
     void later(long nanos, Runnable next);
 
     /** GOOD with data for the initiator. */
     void goodWith(Payload data);
 
-    /** Answers with at most as much as there is room for. */
+    /** Completes with data, truncated to the allocation length. */
     default void respond(byte[] data, long allocation) {
         int bytes = (int) Math.min(data.length, allocation);
         goodWith(Payload.of(data).slice(0, bytes));
@@ -102,15 +98,15 @@ public interface ScsiTask {
     /** CHECK CONDITION. */
     void check(Sense sense);
 
-    /** CHECK CONDITION behind data for the initiator, which is good as far as it goes. */
+    /** CHECK CONDITION, after sending the valid part of the data. */
     void checkBehind(Payload data, Sense sense);
 
     /** A status that has no sense data. */
     void status(int status);
 
     /**
-     * Another I_T nexus has aborted it. It ends as TAS of the control mode page has it, SAM-5
-     * section 5.3.1: with TASK ABORTED, or without a status and with a unit attention.
+     * Completes a task that another I_T nexus aborted. Depending on TAS, SAM-5 section 5.3.1, it
+     * gets TASK ABORTED, or no status and a unit attention.
      */
     void abortedByOther();
 }

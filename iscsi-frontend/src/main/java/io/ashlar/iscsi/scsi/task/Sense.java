@@ -5,7 +5,7 @@ package io.ashlar.iscsi.scsi.task;
  *
  * @param key the sense key
  * @param code additional sense code in the high byte, its qualifier in the low
- * @param information what the INFORMATION field tells, 0 or more; negative if it tells nothing
+ * @param information the INFORMATION field, or negative if it is not valid
  */
 public record Sense(int key, int code, long information) {
     public static final int NO_SENSE_KEY = 0x0;
@@ -23,7 +23,7 @@ public record Sense(int key, int code, long information) {
     public static final Sense INVALID_OPCODE = new Sense(ILLEGAL_REQUEST_KEY, 0x2000);
     public static final Sense INVALID_FIELD_IN_CDB = new Sense(ILLEGAL_REQUEST_KEY, 0x2400);
 
-    /** FCP-4 section 9.4.2, which iSCSI has no word on: part of a block was offered. */
+    /** From FCP-4 section 9.4.2, since iSCSI defines none: a partial block was offered. */
     public static final Sense INVALID_FIELD_IN_INFORMATION_UNIT =
             new Sense(ILLEGAL_REQUEST_KEY, 0x0E03);
 
@@ -50,7 +50,7 @@ public record Sense(int key, int code, long information) {
     public static final Sense COPY_DEVICE_TYPE = new Sense(COPY_ABORTED_KEY, 0x0D03);
     public static final Sense COPY_UNDERRUN = new Sense(COPY_ABORTED_KEY, 0x0D04);
 
-    /** The same where nothing was copied at all, SBC-4 section 4.28.2. */
+    /** An underrun in which nothing was copied, SBC-4 section 4.28.2. */
     public static final Sense NOTHING_COPIED = new Sense(ILLEGAL_REQUEST_KEY, 0x0D04);
 
     /** By COPY OPERATION ABORT, SPC-4 section 5.17.4.7. */
@@ -79,7 +79,7 @@ public record Sense(int key, int code, long information) {
     /** RFC 7143 section 11.4.7.2: more or less data than announced. */
     public static final Sense INCORRECT_AMOUNT_OF_DATA = new Sense(ABORTED_COMMAND_KEY, 0x0C0D);
 
-    /** Most bytes that {@link #encode} gives. */
+    /** The maximum size of {@link #encode}'s result. */
     public static final int BYTES_MAX = 20;
 
     private static final long NO_INFORMATION = -1;
@@ -94,7 +94,7 @@ public record Sense(int key, int code, long information) {
         this(key, code, NO_INFORMATION);
     }
 
-    /** The same, with what the INFORMATION field tells. */
+    /** Returns a copy with the given INFORMATION field. */
     public Sense with(long newInformation) {
         return new Sense(key, code, newInformation);
     }

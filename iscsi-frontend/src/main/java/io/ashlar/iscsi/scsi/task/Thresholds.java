@@ -3,15 +3,15 @@ package io.ashlar.iscsi.scsi.task;
 import io.ashlar.volume.Room;
 
 /**
- * Logical block provisioning thresholds, SBC-4 section 4.7.3.7. There is one, for all units: it
- * warns when the cluster's devices are nearly full, as {@code ashlar status} does. Room is told in
- * threshold sets, and shared by all volumes.
+ * Logical block provisioning thresholds, SBC-4 section 4.7.3.7. One threshold applies to all
+ * logical units: it warns when the cluster's devices are nearly full, as {@code ashlar status}
+ * does. Space is reported in threshold sets and is shared by all volumes.
  */
 public final class Thresholds {
-    /** Where mode page 1Ch/02h has its threshold descriptor. */
+    /** Offset of the threshold descriptor in mode page 1Ch/02h. */
     public static final int PAGE_AT = 16;
 
-    /** Of a threshold set. */
+    /** Size of a threshold set. */
     private static final int SET_BYTES = 16 * 1024 * 1024;
 
     private Thresholds() {}
@@ -21,7 +21,7 @@ public final class Thresholds {
         return Integer.numberOfTrailingZeros(SET_BYTES / blockBytes);
     }
 
-    /** Sets that are left. */
+    /** Free threshold sets. */
     public static long available(Room room) {
         return part(room, room.freePercent());
     }
@@ -30,7 +30,7 @@ public final class Thresholds {
         return part(room, 100) - available(room);
     }
 
-    /** Sets at which hosts are warned. */
+    /** The number of free sets at which hosts are warned. */
     public static long armed(Room room) {
         return part(room, room.scarcePercent());
     }

@@ -1,20 +1,20 @@
 package io.ashlar.iscsi.scsi.task;
 
 /**
- * For how long a command goes on that writes step by step. All of its steps have the stamp that it
- * came with, and owners take nothing that is older than {@code VolumeSettings.ageMax}; so it ends
- * before that, in a way that lets its host go on, where BUSY would have it begin anew for ever.
+ * Time limit for a command that writes in several steps. All steps carry the command's original
+ * stamp, and owners reject stamps older than {@code VolumeSettings.ageMax}. The command therefore
+ * stops earlier, with a status that lets the host continue; BUSY would make it restart forever.
  * Owned by the session's shard.
  */
 public final class TimeLimit {
-    /** After so long no further step begins. */
+    /** No further step starts after this time. */
     private static final long NANOS = 3_000_000_000L;
 
     private boolean isOver;
 
     private TimeLimit() {}
 
-    /** Runs from now on. */
+    /** Starts the timer. */
     public static TimeLimit of(ScsiTask task) {
         TimeLimit limit = new TimeLimit();
         task.later(NANOS, () -> limit.isOver = true);

@@ -1,12 +1,11 @@
 package io.ashlar.iscsi.scsi.task;
 
 /**
- * Unit attention conditions that this target raises, the one to be told first coming first (SAM-5
- * section 5.14.2). One is pending once, however often it is raised: no host can make the queue of
- * another grow.
+ * Unit attention conditions that this target raises, in order of priority (SAM-5 section 5.14.2).
+ * Each is pending at most once, so one host cannot make another host's queue grow.
  */
 public enum UnitAttention {
-    /** A session begins: anything may have happened before it. */
+    /** Reported at the start of every session. */
     POWER_ON(0x2900),
     /** A target cold reset, by another nexus. */
     POWER_ON_OCCURRED(0x2901),
@@ -24,7 +23,7 @@ public enum UnitAttention {
     MODE_CHANGED(0x2A01),
     CAPACITY_CHANGED(0x2A09),
     PATHS_CHANGED(0x2A06),
-    /** INFORMATION says which threshold was reached: where mode page 1Ch/02h has it. */
+    /** INFORMATION holds the threshold's offset in mode page 1Ch/02h. */
     ROOM_SCARCE(0x3807, Thresholds.PAGE_AT);
 
     private final Sense sense;
@@ -46,14 +45,14 @@ public enum UnitAttention {
     }
 
     /**
-     * The bits of those that this one tells of, too: a reset ends all that a lesser one does, and
-     * commands with it. What has changed meanwhile (paths, sizes, reservations) it does not tell.
+     * The bits of the conditions that this one supersedes: a reset implies all lesser resets and
+     * the clearing of commands. It does not supersede changes of paths, capacity or reservations.
      */
     int covered() {
         return Math.max(0, (COMMANDS_CLEARED.bit() - bit()) << 1);
     }
 
-    /** Whether mode parameters are as by default after it, SPC-4 section 5.10. */
+    /** Whether it restores the default mode parameters, SPC-4 section 5.10. */
     boolean isReset() {
         return compareTo(NEXUS_LOSS) < 0;
     }

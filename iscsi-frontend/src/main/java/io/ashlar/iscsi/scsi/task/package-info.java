@@ -1,6 +1,6 @@
 /**
- * What every command needs: its {@link io.ashlar.iscsi.scsi.task.ScsiTask}, its logical unit, its
- * I_T nexus, and how it ends.
+ * Shared by all commands: the {@link io.ashlar.iscsi.scsi.task.ScsiTask}, the logical unit, the I_T
+ * nexus, status and sense data.
  */
 @NullMarked
 package io.ashlar.iscsi.scsi.task;
