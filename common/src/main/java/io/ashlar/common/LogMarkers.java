@@ -3,7 +3,7 @@ package io.ashlar.common;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
-/** Markers for log events that need an operator. The node reports them as health conditions. */
+/** Markers for log events. The node reports those that need an operator as health conditions. */
 public final class LogMarkers {
     /** No replica could provide a block. */
     public static final Marker READ_FAILED = MarkerFactory.getMarker("READ_FAILED");
@@ -14,6 +14,9 @@ public final class LogMarkers {
 
     /** A connection was refused because of a limit. */
     public static final Marker CONNECTION_REFUSED = MarkerFactory.getMarker("CONNECTION_REFUSED");
+
+    /** The message has several lines on purpose, and no text from outside. Raises no condition. */
+    public static final Marker MULTILINE = MarkerFactory.getMarker("MULTILINE");
 
     private LogMarkers() {}
 }

@@ -7,6 +7,7 @@ import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.Clock;
 import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PrintableText;
 import io.ashlar.security.Redaction;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -72,7 +73,9 @@ public final class LoggedEvents extends UnsynchronizedAppenderBase<ILoggingEvent
     }
 
     private Condition condition(HealthCode code, Series series) {
-        String line = Redaction.apply(series.lastMessage.lines().findFirst().orElse(""));
+        String line =
+                PrintableText.escape(
+                        Redaction.apply(series.lastMessage.lines().findFirst().orElse("")));
         return code.about(
                 Subjects.node(node.value()),
                 "node %s logged %s such events, the last %s min ago: %s"

@@ -3,10 +3,10 @@ package io.ashlar.node.startup;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
@@ -17,10 +17,6 @@ import org.slf4j.LoggerFactory;
 
 /** Sets logback up from the node's configuration: a bounded set of files, and the console. */
 public final class Logging {
-    /** UTC, one line for each event; only bugs come with a stack trace. */
-    private static final String PATTERN =
-            "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level [%thread] %logger{0}: %msg%n";
-
     private static final String FILE_SIZE_MAX = "64MB";
     private static final int FILES_MAX = 5;
 
@@ -87,9 +83,12 @@ public final class Logging {
 
     private static <A extends OutputStreamAppender<ILoggingEvent>> A started(
             LoggerContext context, A appender) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        EscapingLayout layout = new EscapingLayout();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setPattern(PATTERN);
+        encoder.setLayout(layout);
         encoder.start();
         appender.setContext(context);
         appender.setEncoder(encoder);

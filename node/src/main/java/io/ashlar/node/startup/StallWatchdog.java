@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.common.LogMarkers;
 import io.ashlar.node.support.Diagnostics;
 import java.time.Duration;
 import java.util.List;
@@ -78,7 +79,7 @@ final class StallWatchdog implements AutoCloseable {
             LOG.error("stalled: {}; this node gives up its roles", String.join(", ", now));
             if (checks >= nextDumpCheck) {
                 nextDumpCheck = checks + CHECKS_BETWEEN_DUMPS;
-                LOG.error("thread dump:{}", Diagnostics.threadDump());
+                LOG.error(LogMarkers.MULTILINE, "thread dump:{}", Diagnostics.threadDump());
             }
         }
     }
