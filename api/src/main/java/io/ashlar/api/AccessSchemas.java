@@ -9,7 +9,12 @@ public final class AccessSchemas {
     private AccessSchemas() {}
 
     /** An API token, without its secret. */
-    public record Token(String name, String role, String created, @Nullable String expires) {}
+    public record Token(
+            String name,
+            String role,
+            String created,
+            @Nullable String expires,
+            @Nullable String createdBy) {}
 
     /**
      * Who the caller is.
@@ -29,7 +34,18 @@ public final class AccessSchemas {
     public record CreateJoinToken(@Nullable Long lifetimeSeconds) {}
 
     /** A join token that was just created. */
-    public record NewJoinToken(String secret, String expires) {}
+    public record NewJoinToken(String secret, String expires, @Nullable String id) {}
+
+    /** A join token that can still be used, without its secret. */
+    public record IssuedJoinToken(
+            String id, int node, String createdBy, String created, String expires) {}
+
+    /**
+     * The join tokens of the nodes that answered.
+     *
+     * @param silent ids of the nodes that did not
+     */
+    public record JoinTokenList(List<IssuedJoinToken> tokens, List<Integer> silent) {}
 
     /** A node's id and Raft address. */
     public record RaftMember(int node, String raft, boolean voter) {}
@@ -41,7 +57,8 @@ public final class AccessSchemas {
             List<RaftMember> configuredVoters,
             List<RaftMember> nodes,
             int highestId,
-            @Nullable Integer formatVersion) {}
+            @Nullable Integer formatVersion,
+            @Nullable String clusterKeysSha256) {}
 
     /** A request for a node's credentials. */
     public record Join(

@@ -42,7 +42,7 @@ final class NodeCommand {
                             description = "Its lifetime, up to 7d; default: 1h.")
                     @Nullable String expires) {
         var wanted = new AccessSchemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
-        JsonNode json = connection.client().change("POST", "/v1/join-tokens", wanted);
+        JsonNode json = connection.client().change("POST", TokenCommand.JOIN_PATH, wanted);
         connection.print(json, () -> json.path("secret").asString() + "\n");
     }
 

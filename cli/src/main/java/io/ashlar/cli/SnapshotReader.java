@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -28,6 +29,9 @@ final class SnapshotReader {
     private final SnapshotName snapshot;
     private final ExportSink sink;
     private final Progress progress;
+
+    /** Lets a node write one audit entry for all reads. */
+    private final UUID export = UUID.randomUUID();
 
     SnapshotReader(
             PatientClient client, SnapshotName snapshot, ExportSink sink, Progress progress) {
@@ -74,7 +78,13 @@ final class SnapshotReader {
                 ? Optional::empty
                 : () ->
                         client.read(
-                                snapshot.path() + "/data?offset=" + offset + "&length=" + length);
+                                snapshot.path()
+                                        + "/data?offset="
+                                        + offset
+                                        + "&length="
+                                        + length
+                                        + "&export="
+                                        + export);
     }
 
     private void take(Piece piece) throws IOException {

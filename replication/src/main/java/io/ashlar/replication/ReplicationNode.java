@@ -261,8 +261,12 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Whether a process has answered a heartbeat within twice the grace period. */
     public boolean hears(ProcessId process) {
-        return process.equals(environment.self())
-                || !leases.isSilent(process, 2 * environment.settings().graceNanos());
+        return hears(process, 2 * environment.settings().graceNanos());
+    }
+
+    /** The same within a given time. */
+    public boolean hears(ProcessId process, long withinNanos) {
+        return process.equals(environment.self()) || !leases.isSilent(process, withinNanos);
     }
 
     /** The broken links known to this node. */

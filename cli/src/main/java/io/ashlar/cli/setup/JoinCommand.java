@@ -10,6 +10,7 @@ import io.ashlar.common.Build;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.security.CertificateAuthority;
+import io.ashlar.security.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +70,8 @@ public final class JoinCommand implements Runnable {
     /** The token is used up only after this machine has passed the checks. */
     private static void joinSecure(
             NodeSetup setup, SetupOptions options, IdChoice choice, Enrollment enrollment) {
-        NodeSetup.Membership membership = choice.membership(supported(enrollment.outline()));
+        JoinOutline outline = supported(enrollment.outline());
+        NodeSetup.Membership membership = choice.membership(outline);
         // An id that was chosen on purpose may have the key of an attempt that failed.
         boolean mayReplace =
                 choice.isRejoin()
@@ -79,6 +81,10 @@ public final class JoinCommand implements Runnable {
                 membership,
                 true,
                 file -> {
+                    String expected = outline.clusterKeysSha256();
+                    if (expected != null && Files.exists(file) && !hasHash(file, expected)) {
+                        throw otherKeys(file);
+                    }
                     Enrollment.Result result =
                             enrollment.redeem(
                                     membership.node(),
@@ -133,9 +139,18 @@ public final class JoinCommand implements Runnable {
 
     private static void writeKeys(Path file, byte[] keys) throws IOException {
         if (Files.exists(file) && !Arrays.equals(Files.readAllBytes(file), keys)) {
-            throw CliException.failed(file + " holds other keys; move it to a safe place first");
+            throw otherKeys(file);
         }
         DurableFile.write(file, keys, DurableFile.PRIVATE);
+    }
+
+    private static boolean hasHash(Path file, String sha256) throws IOException {
+        return Secrets.hash(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
+                .equals(sha256);
+    }
+
+    private static CliException otherKeys(Path file) {
+        return CliException.failed(file + " holds other keys; move it to a safe place first");
     }
 
     /** A first voter needs no running node. */
@@ -162,7 +177,8 @@ public final class JoinCommand implements Runnable {
                 status.filter(cluster -> !cluster.pools().isEmpty())
                         .map(ClusterSchemas.Status::formats)
                         .map(UpgradeSchemas.Formats::version)
-                        .orElse(null));
+                        .orElse(null),
+                null);
     }
 
     /** Empty if no node answers, and that is acceptable. */

@@ -36,14 +36,20 @@ public final class AdminApi {
 
     private static final String DRY_RUN = "dryRun";
 
+    static final ClusterSchemas.Failure INTERNAL_FAILURE =
+            new ClusterSchemas.Failure(
+                    "internal",
+                    "the node failed to answer, which is a bug",
+                    "look at the log of the node, and report what it has of this");
+
     private interface Handler {
         ApiResponse handle(ApiRequest request, Map<String, String> path);
     }
 
     /**
      * @param carriesData whether a piece of a volume comes or goes by it, or the key of a stream;
-     *     such a request changes nothing that anybody sees, is not told in the audit log, and its
-     *     answer is not kept
+     *     such a request bypasses {@link Changes}, so it needs no leader, its answer is not kept,
+     *     and its handler writes any audit entry
      */
     private record Route(
             String method, List<String> pattern, Handler handler, boolean carriesData) {}
@@ -62,7 +68,9 @@ public final class AdminApi {
         ControlAccess control = new ControlAccess(metadata);
         changes = new Changes(control, local);
         this.security = security;
-        JoinTokens joinTokens = new JoinTokens(InstantSource.system());
+        AuditEvents events = new AuditEvents(control, local);
+        JoinTokens joinTokens =
+                new JoinTokens(local.self().node(), control, InstantSource.system());
         authenticator = security.map(secure -> new Authenticator(secure, control, joinTokens));
         ClusterHandlers cluster = new ClusterHandlers(control, local, peers);
         FenceHandlers fences = new FenceHandlers(control, local, peers);
@@ -321,6 +329,8 @@ public final class AdminApi {
 
         addAccess(
                 new TokenHandlers(control, security),
+                new JoinTokenHandlers(
+                        control, local.self().node(), peers, security, joinTokens, events),
                 new JoinHandlers(control, local, security, joinTokens));
         addRecovery(new RecoveryHandlers(control, local));
         addHostGroups(new HostGroupHandlers(control, unmapping));
@@ -331,7 +341,7 @@ public final class AdminApi {
         Rests rests = new Rests(() -> local.importWriter().hostsWait());
         SnapshotContents contents = new SnapshotContents(control, local.groups(), rests);
         addSnapshots(snapshots);
-        addContents(contents);
+        addContents(contents, new ExportAudit(control, local, events));
         Shrinking sizes = new Shrinking(control, local, volumes, snapshots, contents);
         add(
                 "PATCH",
@@ -383,23 +393,25 @@ public final class AdminApi {
         get("/metrics", (r, p) -> health.metrics());
     }
 
-    private void addAccess(TokenHandlers tokens, JoinHandlers joins) {
+    private void addAccess(TokenHandlers tokens, JoinTokenHandlers joinTokens, JoinHandlers joins) {
         get("/v1/identity", (r, p) -> ApiResponse.ok(r.caller().identity()));
         named("/v1/tokens", r -> tokens.list(), AccessSchemas.Token::name);
-        add("POST", "/v1/tokens", (r, p) -> tokens.create(r.body(AccessSchemas.CreateToken.class)));
+        add(
+                "POST",
+                "/v1/tokens",
+                (r, p) -> tokens.create(r.body(AccessSchemas.CreateToken.class), r.caller()));
         add(
                 "DELETE",
                 "/v1/tokens/{token}",
                 (r, p) -> {
-                    tokens.revoke(of(p, "token"));
+                    tokens.revoke(of(p, "token"), r.flag("keepCreated"), r.caller());
                     return ApiResponse.empty();
                 });
         // These must work without a leader, so they cannot go through Changes.
-        addData(
-                "POST",
-                "/v1/join-tokens",
-                (r, p) ->
-                        joins.createToken(r.body(AccessSchemas.CreateJoinToken.class), r.caller()));
+        addData("POST", "/v1/join-tokens", (r, p) -> joinTokens.create(r));
+        get("/v1/join-tokens", (r, p) -> ApiResponse.ok(joinTokens.list()));
+        get(JoinTokenHandlers.LOCAL_PATH, (r, p) -> ApiResponse.ok(joinTokens.listLocal()));
+        addData("POST", "/v1/join-tokens/{id}/revoke", (r, p) -> joinTokens.revoke(of(p, "id"), r));
         get("/v1/join", (r, p) -> ApiResponse.ok(joins.outline(r.caller())));
         addData("POST", "/v1/join", (r, p) -> joins.join(r));
     }
@@ -600,7 +612,7 @@ public final class AdminApi {
                                         r.body(SnapshotSchemas.CloneVolume.class))));
     }
 
-    private void addContents(SnapshotContents contents) {
+    private void addContents(SnapshotContents contents, ExportAudit exports) {
         String one = "/v1/volumes/{volume}/snapshots/{snapshot}";
         get(
                 one + "/extents",
@@ -614,7 +626,11 @@ public final class AdminApi {
         addData(
                 "GET",
                 one + "/data",
-                (r, p) -> contents.data(of(p, "volume"), of(p, "snapshot"), r));
+                (r, p) -> {
+                    ApiResponse data = contents.data(of(p, "volume"), of(p, "snapshot"), r);
+                    exports.onRead(r);
+                    return data;
+                });
     }
 
     private void addImports(ImportHandlers imports) {
@@ -696,12 +712,35 @@ public final class AdminApi {
 
     /** Whether a piece of a volume comes or goes by such a request, or the key of a stream. */
     boolean carriesData(String method, String path) {
+        return route(method, path).filter(Route::carriesData).isPresent();
+    }
+
+    /** Whether the request or its response has up to a MiB of a volume. */
+    boolean carriesPiece(String method, String path) {
+        return route(method, path)
+                .filter(route -> route.carriesData() && route.pattern().getLast().equals("data"))
+                .isPresent();
+    }
+
+    private Optional<Route> route(String method, String path) {
+        String wanted = method.equals("HEAD") ? "GET" : method;
         List<String> segments = List.of(path.split("/", -1));
         return routes.stream()
-                .anyMatch(route ->
-                        route.carriesData()
-                                && route.method().equals(method)
-                                && match(route.pattern(), segments) != null);
+                .filter(route ->
+                        route.method().equals(wanted) && match(route.pattern(), segments) != null)
+                .findFirst();
+    }
+
+    /** Throws an {@link ApiException} if the caller may not use the route. Needs no body. */
+    void authorize(Caller caller, String method, String path) {
+        route(method, path).ifPresent(route -> authorize(caller, route));
+    }
+
+    private void authorize(Caller caller, Route route) {
+        if (authenticator.isPresent()) {
+            authenticator.get().checkNotRevoked(caller);
+            caller.checkAllowed(Contract.roleOf(route.method(), String.join("/", route.pattern())));
+        }
     }
 
     /** Every route as {@code METHOD /path}, for documentation and its test. */
@@ -729,12 +768,7 @@ public final class AdminApi {
             return ApiResponse.json(e.status(), e.failure());
         } catch (RuntimeException e) {
             LOG.error("{} {} failed", request.method(), request.path(), e);
-            return ApiResponse.json(
-                    500,
-                    new ClusterSchemas.Failure(
-                            "internal",
-                            "the node failed to answer, which is a bug",
-                            "look at the log of the node, and report what it has of this"));
+            return ApiResponse.json(500, INTERNAL_FAILURE);
         }
     }
 
@@ -748,11 +782,7 @@ public final class AdminApi {
                 continue;
             }
             if (route.method().equals(method)) {
-                if (security.isPresent()) {
-                    request.caller()
-                            .checkAllowed(
-                                    Contract.roleOf(method, String.join("/", route.pattern())));
-                }
+                authorize(request.caller(), route);
                 checkInput(route, request);
                 return method.equals("GET") || route.carriesData()
                         ? route.handler().handle(request, parameters)

@@ -8,10 +8,16 @@ import io.ashlar.security.NodeIdentity;
 import io.ashlar.security.PeerTls;
 import io.ashlar.security.RefusalLog;
 import io.helidon.common.tls.Tls;
+import io.helidon.http.DirectHandler;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
+import io.helidon.http.HeaderValues;
+import io.helidon.http.RequestException;
+import io.helidon.http.Status;
+import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.WebServer;
 import io.helidon.webserver.WebServerConfig;
+import io.helidon.webserver.http.DirectHandlers;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import java.net.InetAddress;
@@ -25,16 +31,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * HTTP around {@link AdminApi}, with a virtual thread for each connection. A secure node speaks
- * HTTPS, and authenticates a request before it reads its body. It also serves the web console;
- * requests that a browser sends for any other web page are refused.
+ * HTTPS, and authenticates and authorizes a request before it reads its body. It also serves the
+ * web console; requests that a browser sends for any other web page are refused.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
     private static final int BODY_BYTES_MAX = 64 << 10;
 
-    /** Pieces of volumes in this node's memory at a time, of a MiB each; further requests wait. */
+    /** Pieces of volumes, of a MiB each, in memory per direction; further requests wait. */
     private static final int PIECES_MAX = 24;
+
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
 
     /** Connections that a node takes if it has enough file descriptors. */
     public static final int CONNECTIONS_MAX = 256;
@@ -50,9 +58,17 @@ public final class ApiServer implements AutoCloseable {
     private final RefusalLog refusals = new RefusalLog("API");
     private final Clock clock;
     private final WebServer server;
-    private final Semaphore pieces = new Semaphore(PIECES_MAX);
+    private final Transfers transfers;
+    private final Semaphore uploads = new Semaphore(PIECES_MAX, true);
+    private final Semaphore downloads = new Semaphore(PIECES_MAX, true);
 
-    private ApiServer(AdminApi api, Clock clock, HostPort address, int connectionsMax) {
+    private ApiServer(
+            AdminApi api,
+            Clock clock,
+            HostPort address,
+            int connectionsMax,
+            Duration transferTimeout) {
+        this.transfers = new Transfers(transferTimeout);
         this.api = api;
         this.clock = clock;
         WebServerConfig.Builder builder = WebServer.builder();
@@ -61,6 +77,7 @@ public final class ApiServer implements AutoCloseable {
                 builder.address(InetAddress.ofLiteral(address.host()))
                         .port(address.port())
                         .maxPayloadSize(SnapshotContents.PIECE_BYTES_MAX)
+                        .directHandlers(failureBodies())
                         .maxTcpConnections(connectionsMax)
                         // Also what ends a connection whose client asked for that.
                         .idleConnectionTimeout(Duration.ofSeconds(30))
@@ -86,7 +103,16 @@ public final class ApiServer implements AutoCloseable {
      * @throws OperatorException if the port is taken
      */
     public static ApiServer start(AdminApi api, Clock clock, HostPort address, int connectionsMax) {
-        ApiServer result = new ApiServer(api, clock, address, connectionsMax);
+        return start(api, clock, address, connectionsMax, TRANSFER_TIMEOUT);
+    }
+
+    static ApiServer start(
+            AdminApi api,
+            Clock clock,
+            HostPort address,
+            int connectionsMax,
+            Duration transferTimeout) {
+        ApiServer result = new ApiServer(api, clock, address, connectionsMax, transferTimeout);
         RuntimeException cause = null;
         try {
             result.server.start();
@@ -116,6 +142,17 @@ public final class ApiServer implements AutoCloseable {
 
     private void answer(ServerRequest request, ServerResponse response) {
         String method = request.prologue().method().text();
+        try {
+            answer(request, response, method);
+        } catch (RequestException e) {
+            // A malformed or oversized chunk. The web server would read on, without a timeout.
+            response.header(HeaderValues.CONNECTION_CLOSE);
+            send(response, method, ApiResponse.json(e.status().code(), failure(e.status())));
+            throw new CloseConnectionException("the body cannot be read", e);
+        }
+    }
+
+    private void answer(ServerRequest request, ServerResponse response, String method) {
         String path = ApiPath.of(request.path().rawPath(), request.path().path());
         Optional<ApiResponse> file =
                 isRead(method) && !request.content().hasEntity()
@@ -130,97 +167,100 @@ public final class ApiServer implements AutoCloseable {
             caller = api.authenticate(presented(request));
         } catch (ApiException e) {
             refusals.accept(request.remotePeer().host() + ": " + e.getMessage());
-            request.content().consume();
-            response.header(HeaderNames.WWW_AUTHENTICATE, "Bearer");
-            send(response, method, ApiResponse.json(e.status(), e.failure()));
+            refuse(request, response, method, e);
             return;
         }
-        if (!api.carriesData(method, path)) {
-            answer(request, response, caller, method, path, BODY_BYTES_MAX);
-            return;
-        }
-        pieces.acquireUninterruptibly();
-        try {
-            answer(request, response, caller, method, path, SnapshotContents.PIECE_BYTES_MAX);
-        } finally {
-            pieces.release();
-        }
-    }
-
-    private void answer(
-            ServerRequest request,
-            ServerResponse response,
-            Caller caller,
-            String method,
-            String path,
-            int bodyBytesMax) {
         long begun = clock.nanos();
-        ApiResponse answer;
-        if (isForged(request)) {
-            answer =
-                    ApiResponse.json(
-                            403,
-                            new ClusterSchemas.Failure(
-                                    "forbidden",
-                                    "the request comes from another site's web page or names a foreign host",
-                                    "use the console, 'ashlar' or a program, with the node's IP address"));
-        } else if (request.headers().contentLength().orElse(0) > bodyBytesMax) {
-            request.content().consume();
-            answer = tooLarge(bodyBytesMax);
-        } else if (repeated(request).isPresent()) {
-            request.content().consume();
-            answer =
-                    ApiResponse.json(
-                            400,
-                            new ClusterSchemas.Failure(
-                                    "invalid",
-                                    "'" + repeated(request).get() + "' is given more than once",
-                                    "give it once"));
-        } else {
-            Map<String, String> query = new HashMap<>();
-            request.query()
-                    .toMap()
-                    .forEach((key, all) -> query.put(key, all.isEmpty() ? "" : all.getFirst()));
-            byte[] body =
-                    request.content().hasEntity()
-                            ? request.content().as(byte[].class)
-                            : new byte[0];
-            answer =
+        boolean isPiece = api.carriesPiece(method, path);
+        int bodyBytesMax =
+                isPiece && !isRead(method) ? SnapshotContents.PIECE_BYTES_MAX : BODY_BYTES_MAX;
+        try {
+            checkHead(request, bodyBytesMax);
+            api.authorize(caller, method, path);
+        } catch (ApiException e) {
+            audit(caller, method, path, e.status(), clock.nanos() - begun);
+            refuse(request, response, method, e);
+            return;
+        }
+        Semaphore pieces = isRead(method) ? downloads : uploads;
+        if (isPiece) {
+            pieces.acquireUninterruptibly();
+        }
+        try {
+            byte[] body = transfers.read(request, bodyBytesMax + 1);
+            ApiResponse answer =
                     body.length > bodyBytesMax
-                            ? tooLarge(bodyBytesMax)
+                            ? ApiResponse.json(413, tooLarge(bodyBytesMax).failure())
                             : api.handle(
                                     new ApiRequest(
                                             method,
                                             path,
-                                            query,
+                                            query(request),
                                             body,
                                             caller,
                                             header(request, KEY_HEADER)));
+            audit(caller, method, path, answer.status(), clock.nanos() - begun);
+            send(response, method, answer);
+        } finally {
+            if (isPiece) {
+                pieces.release();
+            }
         }
-        boolean isSeen = bodyBytesMax == BODY_BYTES_MAX && !isRead(method);
-        audit(caller, isSeen, method, path, answer.status(), clock.nanos() - begun);
-        send(response, method, answer);
+    }
+
+    private void checkHead(ServerRequest request, int bodyBytesMax) {
+        if (isForged(request)) {
+            throw new ApiException(
+                    403,
+                    "forbidden",
+                    "the request comes from another site's web page or names a foreign host",
+                    "use the console, 'ashlar' or a program, with the node's IP address");
+        }
+        if (request.headers().contentLength().orElse(0) > bodyBytesMax) {
+            throw tooLarge(bodyBytesMax);
+        }
+        Optional<String> repeated = repeated(request);
+        if (repeated.isPresent()) {
+            throw ApiException.invalid(
+                    "'" + repeated.get() + "' is given more than once", "give it once");
+        }
+    }
+
+    /** Discards the body first: closing a socket with unread data can destroy the response. */
+    private void refuse(
+            ServerRequest request, ServerResponse response, String method, ApiException refusal) {
+        transfers.read(request, 0);
+        send(response, method, ApiResponse.json(refusal.status(), refusal.failure()));
+    }
+
+    private static Map<String, String> query(ServerRequest request) {
+        Map<String, String> query = new HashMap<>();
+        request.query()
+                .toMap()
+                .forEach((key, all) -> query.put(key, all.isEmpty() ? "" : all.getFirst()));
+        return query;
     }
 
     private static boolean isRead(String method) {
         return method.equals("GET") || method.equals("HEAD");
     }
 
-    private static void send(ServerResponse response, String method, ApiResponse answer) {
+    private void send(ServerResponse response, String method, ApiResponse answer) {
         response.status(answer.status());
         response.header("X-Content-Type-Options", "nosniff");
+        if (answer.status() == 401) {
+            response.header(HeaderNames.WWW_AUTHENTICATE, "Bearer");
+        }
         answer.headers().forEach((name, value) -> response.header(name, value));
-        if (answer.body().length > 0) {
+        byte[] body = answer.body();
+        if (body.length > 0) {
             response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
             if (method.equals("HEAD")) { // the same but the body (RFC 9110, section 9.3.2)
-                response.headers().contentLength(answer.body().length);
-                response.send();
-                return;
+                response.headers().contentLength(body.length);
+                body = new byte[0];
             }
-            response.send(answer.body());
-        } else {
-            response.send();
         }
+        transfers.send(response, body);
     }
 
     /** A parameter of the query with several values: nobody knows which one is meant. */
@@ -231,13 +271,39 @@ public final class ApiServer implements AutoCloseable {
                 .findFirst();
     }
 
-    private static ApiResponse tooLarge(int bodyBytesMax) {
-        return ApiResponse.json(
-                413,
-                new ClusterSchemas.Failure(
-                        "too_large",
-                        "the body has more than " + bodyBytesMax + " bytes",
-                        "send less"));
+    private static ApiException tooLarge(int bodyBytesMax) {
+        return new ApiException(
+                413, "too_large", "the body has more than " + bodyBytesMax + " bytes", "send less");
+    }
+
+    /** Gives the documented body to the errors that the web server answers by itself. */
+    private static DirectHandlers failureBodies() {
+        DirectHandler handler =
+                (_, _, status, headers, _) ->
+                        DirectHandler.TransportResponse.builder()
+                                .status(status)
+                                .headers(headers)
+                                .keepAlive(false)
+                                .header(HeaderNames.CONTENT_TYPE, ApiResponse.JSON)
+                                .entity(Json.MAPPER.writeValueAsBytes(failure(status)))
+                                .build();
+        DirectHandlers.Builder handlers = DirectHandlers.builder();
+        for (DirectHandler.EventType type : DirectHandler.EventType.values()) {
+            handlers.addHandler(type, handler);
+        }
+        return handlers.build();
+    }
+
+    private static ClusterSchemas.Failure failure(Status status) {
+        return switch (status.code()) {
+            case 413 -> tooLarge(SnapshotContents.PIECE_BYTES_MAX).failure();
+            case 500 -> AdminApi.INTERNAL_FAILURE;
+            default ->
+                    new ClusterSchemas.Failure(
+                            "invalid",
+                            "the HTTP request cannot be processed: " + status.reasonPhrase(),
+                            "check its method, path and headers");
+        };
     }
 
     private static Authenticator.Presented presented(ServerRequest request) {
@@ -284,9 +350,11 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Changes are logged; reads and pieces of volumes at debug level, since they are many. */
-    private static void audit(
-            Caller caller, boolean isSeen, String method, String path, int status, long nanos) {
+    /** Changes and forbidden requests are logged; reads and import progress at debug level. */
+    private void audit(Caller caller, String method, String path, int status, long nanos) {
+        boolean isFrequent =
+                isRead(method) || (method.equals("PUT") && api.carriesData(method, path));
+        boolean isSeen = !isFrequent || status == 403;
         var level = isSeen ? org.slf4j.event.Level.INFO : org.slf4j.event.Level.DEBUG;
         AUDIT.atLevel(level)
                 .log(
@@ -302,5 +370,6 @@ public final class ApiServer implements AutoCloseable {
     @Override
     public void close() {
         server.stop();
+        transfers.close();
     }
 }

@@ -62,7 +62,7 @@ final class Authenticator {
         String secret = header.substring(BEARER.length()).strip();
         String hash = Secrets.hash(secret);
         if (JoinToken.isJoinToken(secret)) {
-            String creator = joinTokens.check(hash);
+            String creator = joinTokens.check(hash).createdBy();
             return new Caller(request.address, request.user, creator, new Caller.ToJoin(hash));
         }
         if (hash.equals(security.localTokenHash())) {
@@ -71,7 +71,14 @@ final class Authenticator {
         }
         ApiToken token = find(secret, hash);
         return new Caller(
-                request.address, request.user, token.name(), new Caller.ByRole(token.role()));
+                request.address, request.user, token.name(), new Caller.ByRole(token.role(), hash));
+    }
+
+    /** For a request that was authenticated earlier, and whose body may have taken long. */
+    void checkNotRevoked(Caller caller) {
+        if (caller.isRevokedIn(control.newest())) {
+            throw refusal("the token is unknown or was revoked");
+        }
     }
 
     private Caller node(Presented request, NodeIdentity peer) {

@@ -1,6 +1,7 @@
 package io.ashlar.node.api;
 
 import io.ashlar.api.AccessSchemas;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Role;
 
 /**
@@ -25,8 +26,16 @@ record Caller(String address, String user, String token, Grant grant) {
     /** What a caller may do. */
     sealed interface Grant {}
 
-    /** The operations of a role. */
-    record ByRole(Role role) implements Grant {}
+    /**
+     * The operations of a role.
+     *
+     * @param tokenHash of the API token; empty for a node, its local token, and an open API
+     */
+    record ByRole(Role role, String tokenHash) implements Grant {
+        ByRole(Role role) {
+            this(role, "");
+        }
+    }
 
     /** Nothing but to join, with the token that has this hash. */
     record ToJoin(String hash) implements Grant {}
@@ -36,9 +45,19 @@ record Caller(String address, String user, String token, Grant grant) {
         this(address, user, "", new ByRole(Role.ADMIN));
     }
 
+    /** Empty unless an API token authenticated the caller. */
+    String tokenHash() {
+        return grant instanceof ByRole(_, String hash) ? hash : "";
+    }
+
+    boolean isRevokedIn(ControlState state) {
+        return !tokenHash().isEmpty() && state.access().tokenWithHash(tokenHash()).isEmpty();
+    }
+
     /** What the API tells a caller about itself. */
     AccessSchemas.Identity identity() {
-        String role = grant instanceof ByRole(Role granted) ? granted.label() : Contract.JOIN_ROLE;
+        String role =
+                grant instanceof ByRole(Role granted, _) ? granted.label() : Contract.JOIN_ROLE;
         return new AccessSchemas.Identity(role, token.isEmpty() ? null : token);
     }
 
@@ -51,16 +70,20 @@ record Caller(String address, String user, String token, Grant grant) {
         if (required.equals(Contract.JOIN_ROLE)) {
             return; // JoinHandlers asks for the join token
         }
-        if (!(grant instanceof ByRole(Role role))) {
+        checkRole(Role.named(required).orElseThrow());
+    }
+
+    void checkRole(Role required) {
+        if (!(grant instanceof ByRole(Role role, _))) {
             throw new ApiException(
                     403, "forbidden", "a join token can only join a node", "use an API token");
         }
-        if (!role.includes(Role.named(required).orElseThrow())) {
+        if (!role.includes(required)) {
             throw new ApiException(
                     403,
                     "forbidden",
                     "this needs the role %s, and the token '%s' has the role %s"
-                            .formatted(required, token, role.label()),
+                            .formatted(required.label(), token, role.label()),
                     "ask an admin for another token");
         }
     }

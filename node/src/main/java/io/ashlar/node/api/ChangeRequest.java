@@ -36,6 +36,7 @@ final class ChangeRequest {
     private static final long BEGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
     private final AdminRequest request;
+    private final Caller caller;
     private final boolean isTrial;
     private final LongSupplier nanos;
     private final long begunNanos;
@@ -51,6 +52,7 @@ final class ChangeRequest {
     ChangeRequest(ApiRequest request, NodeId node, long millis, LongSupplier nanos) {
         this.nanos = nanos;
         this.begunNanos = nanos.getAsLong();
+        this.caller = request.caller();
         this.isTrial = request.flag("dryRun");
         this.request =
                 new AdminRequest(
@@ -108,6 +110,11 @@ final class ChangeRequest {
                 request.action(),
                 request.detail(),
                 request.token());
+    }
+
+    /** Refuses a command whose effect is beyond the caller's role. */
+    void authorize(ControlState state, Command command) {
+        caller.checkRole(RequiredRole.of(seen(state), command));
     }
 
     /** To be called before anything is changed: its caller may have given it up. */

@@ -6,17 +6,25 @@ import io.ashlar.api.NodeSchemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.crypt.KeyId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.health.ClusterSurvey;
 import io.ashlar.node.health.HealthChecks;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Requests that read: status, nodes, placement groups. They answer without a leader too. */
 final class ClusterHandlers {
+    private static final Duration HEARTBEAT_WAIT_MAX = Duration.ofSeconds(1);
+    private static final Duration HEARTBEAT_POLL = Duration.ofMillis(50);
+
     private final ControlAccess control;
     private final LocalNode local;
     private final Peers peers;
@@ -38,7 +46,39 @@ final class ClusterHandlers {
     }
 
     ClusterViews views(ControlState state) {
-        return new ClusterViews(state, answers(state), local.voters());
+        Map<NodeId, NodeSchemas.Local> answers = answers(state);
+        return new ClusterViews(state, answers, local.voters(), heard(state, answers));
+    }
+
+    /**
+     * The nodes whose API has not answered, but which answer a heartbeat that is sent after this
+     * call. An earlier heartbeat would also count a process that has just died.
+     */
+    private Set<NodeId> heard(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+        List<ProcessId> waiting =
+                state.nodes().values().stream()
+                        .filter(node -> !answers.containsKey(node.id()))
+                        .map(NodeRecord::process)
+                        .filter(process -> local.hasHeartbeat(process, HEARTBEAT_WAIT_MAX))
+                        .collect(Collectors.toCollection(ArrayList::new));
+        Set<NodeId> heard = new TreeSet<>();
+        Duration waited = Duration.ZERO;
+        while (!waiting.isEmpty() && waited.compareTo(HEARTBEAT_WAIT_MAX) < 0) {
+            try {
+                Thread.sleep(HEARTBEAT_POLL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                break;
+            }
+            waited = waited.plus(HEARTBEAT_POLL);
+            for (ProcessId process : List.copyOf(waiting)) {
+                if (local.hasHeartbeat(process, waited)) {
+                    waiting.remove(process);
+                    heard.add(process.node());
+                }
+            }
+        }
+        return heard;
     }
 
     /** Asks all nodes, for the health checks. */
@@ -46,12 +86,14 @@ final class ClusterHandlers {
         long askedMillis = System.currentTimeMillis();
         Map<NodeId, NodeSchemas.Local> answers = answers(state);
         Set<NodeId> voters = local.voters();
-        ClusterViews views = new ClusterViews(state, answers, voters);
+        Set<NodeId> heard = heard(state, answers);
+        ClusterViews views = new ClusterViews(state, answers, voters, heard);
         return new ClusterSurvey(
                 local.self().node(),
                 control.isInTouch(),
                 state,
                 answers,
+                heard,
                 views.nodes(),
                 voters,
                 views.groupsByPool(),
@@ -111,7 +153,7 @@ final class ClusterHandlers {
         ControlState state = control.newestKnown();
         ClusterSurvey survey = survey(state);
         Map<NodeId, NodeSchemas.Local> answers = survey.answers();
-        ClusterViews views = new ClusterViews(state, answers, local.voters());
+        ClusterViews views = new ClusterViews(state, answers, local.voters(), survey.heard());
         ClusterSchemas.Groups groups = views.groups();
         boolean hasStall = answers.values().stream().anyMatch(answer -> answer.stalled() != null);
         Health health =

@@ -46,10 +46,21 @@ final class ClusterViews {
      * @param voters the nodes that vote in the control plane
      */
     ClusterViews(ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> voters) {
+        this(state, answers, voters, Set.of());
+    }
+
+    /**
+     * @param heard see {@link HealthRules}
+     */
+    ClusterViews(
+            ControlState state,
+            Map<NodeId, NodeSchemas.Local> answers,
+            Set<NodeId> voters,
+            Set<NodeId> heard) {
         this.state = state;
         this.voters = voters;
         this.answers = answers;
-        this.health = new HealthRules(state, answers);
+        this.health = new HealthRules(state, answers, heard);
     }
 
     List<NodeSchemas.Node> nodes() {

@@ -78,6 +78,7 @@ final class ControlAccess {
      */
     Outcome.Applied submit(Command command) {
         Optional<ChangeRequest> change = ChangeRequest.current();
+        change.ifPresent(request -> request.authorize(client.state(), command));
         if (change.isPresent() && change.get().isTrial()) {
             return applied(change.get().tryOut(client.state(), command));
         }

@@ -26,7 +26,18 @@ final class HealthRules {
     /** Nodes that live, as others say, whether they answer this one or not. */
     private final Set<NodeId> alive = new TreeSet<>();
 
+    private final Set<NodeId> heard;
+
     HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+        this(state, answers, Set.of());
+    }
+
+    /**
+     * @param heard nodes that answer heartbeats, and so serve their groups, although their API does
+     *     not answer
+     */
+    HealthRules(ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> heard) {
+        this.heard = heard;
         this.state = state;
         this.answers = answers;
         for (Links.Link link : LinkViews.lost(answers.values())) {
@@ -64,7 +75,7 @@ final class HealthRules {
         NodeRecord node = state.nodes().get(member.node());
         return node != null
                 && node.incarnation() == member.incarnation()
-                && isUp(node)
+                && (isUp(node) || heard.contains(node.id()))
                 && stalled(node).isEmpty()
                 && !hasFailed(member);
     }

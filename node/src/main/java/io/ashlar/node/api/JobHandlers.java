@@ -140,7 +140,7 @@ final class JobHandlers {
     }
 
     ClusterSchemas.Job change(String text, Command.ChangeJob.Wish wish) {
-        control.submit(new Command.ChangeJob(id(text), wish, stamps.now()));
+        control.submit(new Command.ChangeJob(show(text).id(), wish, stamps.now()));
         return show(control.newest(), text);
     }
 

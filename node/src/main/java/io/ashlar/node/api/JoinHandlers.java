@@ -11,14 +11,12 @@ import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.CredentialException;
 import io.ashlar.security.CredentialFile;
-import io.ashlar.security.JoinToken;
 import io.ashlar.security.NodeCredentials;
 import io.ashlar.security.NodeIdentity;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
 import java.net.InetAddress;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues join tokens, and exchanges them for a node's credentials. Works without a quorum for the
- * first voters and for registered nodes, which cannot form one until they have credentials.
+ * Exchanges join tokens for a node's credentials. Works without a quorum for the first voters and
+ * for registered nodes, which cannot form one until they have credentials.
  */
 final class JoinHandlers {
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
-    private static final Duration LIFETIME_DEFAULT = Duration.ofHours(1);
-    private static final Duration LIFETIME_MAX = Duration.ofDays(7);
 
     private final ControlAccess control;
     private final LocalNode local;
@@ -51,23 +47,6 @@ final class JoinHandlers {
         this.local = local;
         this.security = security;
         this.tokens = tokens;
-    }
-
-    ApiResponse createToken(AccessSchemas.CreateJoinToken wanted, Caller caller) {
-        ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);
-        Long seconds = wanted.lifetimeSeconds();
-        Duration lifetime =
-                seconds == null ? LIFETIME_DEFAULT : TokenHandlers.lifetime(seconds, LIFETIME_MAX);
-        String api = secure.configuration().addresses().api().toString();
-        String text = JoinToken.create(api, secure.caFingerprint()).text();
-        Instant end = tokens.add(Secrets.hash(text), caller.token(), lifetime);
-        String expires = TokenHandlers.time(end.toEpochMilli());
-        AUDIT.info(
-                "token {} from {} created a join token that expires at {}",
-                caller.token(),
-                caller.address(),
-                expires);
-        return ApiResponse.secret(201, new AccessSchemas.NewJoinToken(text, expires));
     }
 
     AccessSchemas.JoinOutline outline(Caller caller) {
@@ -95,7 +74,8 @@ final class JoinHandlers {
                         .mapToInt(NodeId::value)
                         .max()
                         .orElse(0),
-                state.isFounded() ? state.versions().active() : null);
+                state.isFounded() ? state.versions().active() : null,
+                Optional.ofNullable(clusterKeys(configuration)).map(Secrets::hash).orElse(null));
     }
 
     ApiResponse join(ApiRequest request) {
@@ -104,16 +84,23 @@ final class JoinHandlers {
         AccessSchemas.Join wanted = request.body(AccessSchemas.Join.class);
         CertificateAuthority.Subject subject = subject(secure, wanted);
         String clusterKeys = clusterKeys(secure.configuration());
+        String id = tokens.check(hash).id();
         return tokens.use(
                 hash,
                 () -> {
-                    admit(secure, subject, Boolean.TRUE.equals(wanted.replace()), request.caller());
+                    admit(
+                            secure,
+                            subject,
+                            Boolean.TRUE.equals(wanted.replace()),
+                            request.caller(),
+                            id);
                     CertificateAuthority ca = secure.credentials().authority();
                     var issued = ca.issue(subject, Instant.now(), NodeCredentials.LIFETIME_DEFAULT);
                     AUDIT.info(
-                            "{} from {} got credentials with a join token of {}",
+                            "{} from {} got credentials with the join token {} of {}",
                             subject.node(),
                             request.caller().address(),
+                            id,
                             request.caller().token());
                     return ApiResponse.secret(
                             200,
@@ -179,7 +166,8 @@ final class JoinHandlers {
             ApiSecurity secure,
             CertificateAuthority.Subject subject,
             boolean mayReplace,
-            Caller caller) {
+            Caller caller,
+            String tokenId) {
         boolean isInTouch = control.isInTouch();
         ControlState state = state();
         NodeId node = subject.node();
@@ -205,7 +193,7 @@ final class JoinHandlers {
                             caller.address(),
                             "",
                             "POST /v1/join",
-                            "{\"node\":" + node.value() + "}",
+                            "{\"node\":%s,\"joinToken\":\"%s\"}".formatted(node.value(), tokenId),
                             caller.token());
             control.submitPlain(
                     new Command.Administer(

@@ -15,6 +15,7 @@ import io.ashlar.volume.HostFencing;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,9 @@ public interface LocalNode {
 
     /** What hosts' reads and writes wait for at its placement groups. */
     StageTimes groupStages();
+
+    /** Whether the process has answered a heartbeat that was sent at most so long ago. */
+    boolean hasHeartbeat(ProcessId process, Duration within);
 
     /** Between which nodes links are broken, as far as this one knows. */
     Links links();

@@ -3,13 +3,16 @@ package io.ashlar.node.api;
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.security.Secrets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Requests about API tokens. */
 final class TokenHandlers {
@@ -24,12 +27,14 @@ final class TokenHandlers {
     }
 
     List<AccessSchemas.Token> list() {
-        return control.current().access().tokens().values().stream()
-                .map(TokenHandlers::view)
+        ControlState state = control.current();
+        TokenLineage lineage = new TokenLineage(state);
+        return state.access().tokens().values().stream()
+                .map(token -> view(token, lineage.creatorOf(token.name()).orElse(null)))
                 .toList();
     }
 
-    ApiResponse create(AccessSchemas.CreateToken wanted) {
+    ApiResponse create(AccessSchemas.CreateToken wanted, Caller caller) {
         String caFingerprint = security.orElseThrow(ApiSecurity::notSecure).caFingerprint();
         String name = wanted.name();
         Optional<Role> role = Optional.ofNullable(wanted.role()).flatMap(Role::named);
@@ -42,7 +47,9 @@ final class TokenHandlers {
         long expires = seconds == null ? 0 : now + lifetime(seconds, LIFETIME_MAX).toMillis();
         String secret = Secrets.newApiToken();
         ApiToken token = new ApiToken(name, role.get(), Secrets.hash(secret), now, expires);
-        control.submit(new Command.CreateToken(token));
+        Command issue =
+                new Command.IssueToken(token.withCreator(caller.token()), caller.tokenHash());
+        control.submit(isActive(issue) ? issue : new Command.CreateToken(token));
         if (control.newest().access().tokenWithHash(token.hash()).isEmpty()) {
             throw new ApiException(
                     409,
@@ -51,7 +58,8 @@ final class TokenHandlers {
                     "revoke it, and create it again");
         }
         return ApiResponse.secret(
-                201, new AccessSchemas.NewToken(view(token), secret, caFingerprint));
+                201,
+                new AccessSchemas.NewToken(view(token, caller.token()), secret, caFingerprint));
     }
 
     static Duration lifetime(long seconds, Duration max) {
@@ -63,16 +71,62 @@ final class TokenHandlers {
         return Duration.ofSeconds(seconds);
     }
 
-    void revoke(String name) {
-        control.submit(new Command.RevokeToken(name));
+    /**
+     * Revokes a token and, unless {@code keepsCreated}, all that it created. The caller's own token
+     * is spared, so that a new token can replace the one that created it.
+     */
+    void revoke(String name, boolean keepsCreated, Caller caller) {
+        if (keepsCreated) {
+            control.submit(new Command.RevokeToken(name));
+            return;
+        }
+        String spared = caller.tokenHash().isEmpty() ? "" : caller.token();
+        // First, so that a retry after a failure still finds the token.
+        if (control.current().access().tokens().containsKey(name)) {
+            revokeUnrecordedDescendants(name, spared);
+        }
+        control.submit(revocation(name, spared));
+        revokeUnrecordedDescendants(name, spared); // those that it has created meanwhile
     }
 
-    private static AccessSchemas.Token view(ApiToken token) {
+    /**
+     * Revokes the descendants that only the audit log knows. These commands are no steps of the
+     * request, because their number differs between retries.
+     */
+    private void revokeUnrecordedDescendants(String name, String spared) {
+        while (!ChangeRequest.isTrialNow()) {
+            ControlState state = control.newest();
+            List<String> left = new ArrayList<>(new TokenLineage(state).descendants(name, spared));
+            left.removeAll(state.access().tokenTree(name, spared));
+            if (left.isEmpty()) {
+                return;
+            }
+            try {
+                control.submitPlain(revocation(left.getFirst(), spared));
+            } catch (ApiException e) {
+                if (e.status() != 404) { // 404: somebody else has just revoked it
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Command revocation(String name, String spared) {
+        Command tree = new Command.RevokeTokenTree(name, spared);
+        return isActive(tree) ? tree : new Command.RevokeToken(name);
+    }
+
+    private boolean isActive(Command command) {
+        return command.formatVersion() <= control.newest().versions().active();
+    }
+
+    private static AccessSchemas.Token view(ApiToken token, @Nullable String creator) {
         return new AccessSchemas.Token(
                 token.name(),
                 token.role().label(),
                 time(token.createdMillis()),
-                token.expiresMillis() == 0 ? null : time(token.expiresMillis()));
+                token.expiresMillis() == 0 ? null : time(token.expiresMillis()),
+                creator);
     }
 
     static String time(long millis) {

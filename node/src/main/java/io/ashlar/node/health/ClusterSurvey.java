@@ -17,6 +17,7 @@ import java.util.SortedSet;
  * @param self the node that has collected it
  * @param isInTouch whether that node is in contact with a Raft leader
  * @param answers of the nodes that answered, including this one
+ * @param heard nodes that answer heartbeats, although their API does not answer
  * @param voters of the Raft configuration, including those that cannot vote yet
  * @param groups by the name of their pool
  * @param askedMillis wall clock when the nodes were asked
@@ -27,6 +28,7 @@ public record ClusterSurvey(
         boolean isInTouch,
         ControlState state,
         Map<NodeId, NodeSchemas.Local> answers,
+        Set<NodeId> heard,
         List<NodeSchemas.Node> nodes,
         Set<NodeId> voters,
         SortedMap<String, ClusterSchemas.Groups> groups,

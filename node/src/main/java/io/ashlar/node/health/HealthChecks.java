@@ -56,6 +56,7 @@ public final class HealthChecks {
         Consumer<Condition> raise = found::add;
         AvailabilityChecks.run(survey, raise);
         NodeChecks.run(survey, raise);
+        JoinChecks.run(survey, raise);
         LinkChecks.run(survey, raise);
         StorageChecks.run(survey, raise);
         KeyChecks.run(survey, raise);

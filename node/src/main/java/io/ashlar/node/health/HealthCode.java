@@ -20,6 +20,7 @@ public enum HealthCode {
     NODE_DOWN(WARNING, "Hosts lose their paths to it, and its replicas fall behind."),
     NODE_STALLED(WARNING, "Other nodes take over its volumes and placement groups."),
     NODE_OUT_OF_TOUCH(WARNING, "It does not learn of changes, and cannot take over from others."),
+    NODE_NOT_STARTED(WARNING, "A machine that serves nothing holds the cluster's credentials."),
     LINK_LOST(WARNING, "One of the two nodes gives up its volumes and placement groups."),
     CLOCK_SKEW(
             WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
@@ -42,6 +43,7 @@ public enum HealthCode {
     KEY_FILE_INVALID(
             WARNING, "The node cannot use new cluster keys, and has none after a restart."),
     SECRETS_UNENCRYPTED(WARNING, "Anyone who can read a metadata directory can read them."),
+    DIRECTORY_EXPOSED(WARNING, "Local users may be able to read volume data or the control state."),
     CLUSTER_OPEN(WARNING, "Nothing authenticates API clients or other nodes."),
     CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
     SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Conditions that only the node itself can see. It reports them to the nodes that ask. */
 public record LocalChecks(NodeId node) {
@@ -44,6 +45,23 @@ public record LocalChecks(NodeId node) {
                         "node %s: the file system of %s has only %s free"
                                 .formatted(node.value(), directory, ByteSize.format(freeBytes)),
                         "free some space there"));
+    }
+
+    /**
+     * @param exposed the metadata and data directories that other users can access
+     */
+    public List<Condition> directoryModes(List<Path> exposed) {
+        return raiseIf(
+                !exposed.isEmpty(),
+                HealthCode.DIRECTORY_EXPOSED.about(
+                        subject(),
+                        "node %s: other users can access %s"
+                                .formatted(
+                                        node.value(),
+                                        exposed.stream()
+                                                .map(Path::toString)
+                                                .collect(Collectors.joining(", "))),
+                        "run 'chmod o-rwx' on each"));
     }
 
     /**

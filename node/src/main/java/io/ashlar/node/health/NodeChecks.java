@@ -44,6 +44,13 @@ final class NodeChecks {
                                     .formatted(name, String.join(", ", answer.stalled())),
                             (answer.inTouch() ? "" : checkRaftPort(node) + ", or ")
                                     + "restart it if this lasts; its log has a thread dump"));
+        } else if (!node.up() && survey.heard().contains(new NodeId(node.id()))) {
+            raise.accept(
+                    HealthCode.NODE_DOWN.about(
+                            subject,
+                            "%s answers heartbeats, but its API does not answer at %s"
+                                    .formatted(name, node.addresses().api()),
+                            "check the firewall, and whether clients use up its API connections"));
         } else if (!node.up()) {
             raise.accept(
                     HealthCode.NODE_DOWN.about(

@@ -732,6 +732,11 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
+        public boolean hasHeartbeat(ProcessId process, Duration within) {
+            return groups.hears(process, within.toNanos());
+        }
+
+        @Override
         public Links links() {
             return groups.links();
         }

@@ -13,7 +13,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.2.0
+  version: 1.3.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -461,6 +461,7 @@ paths:
         it shares with underlying snapshots. `MOVE_POOL` moves a volume to another pool; its total
         grows with each round of copying. Refused (`exists`) while an equivalent job is open.
         Rebuilds and rebalances also start automatically, according to the cluster's settings.
+        `DRAIN` and `REBUILD` need the role admin, also to pause, resume or cancel them.
       x-ashlar-role: operator
       x-ashlar-verbs: [rebalance, scrub start, node rebuild, volume flatten, volume move-pool]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/StartJob'}}}}
@@ -1025,11 +1026,15 @@ paths:
       operationId: readSnapshot
       tags: [snapshots]
       summary: Read a range of a snapshot's data. The range is truncated at the end of the volume.
+      description: >-
+        A node writes one audit entry for the reads with the same caller, snapshot and `export`, and
+        another after a pause of 10 minutes.
       x-ashlar-role: operator
       x-ashlar-verbs: [volume export]
       parameters:
         - {name: offset, in: query, description: 'In bytes, a multiple of 4096; 0 if absent', schema: {type: integer, format: int64, minimum: 0}}
         - {name: length, in: query, description: 'In bytes, a multiple of 4096; the maximum if absent', schema: {type: integer, minimum: 4096, maximum: 1048576}}
+        - {name: export, in: query, description: Identifies the export in the audit log; use a random UUID, schema: {type: string, maxLength: 64}}
       responses:
         '200':
           description: The data
@@ -1547,7 +1552,7 @@ paths:
       tags: [access]
       summary: The name and role of the caller's token.
       x-ashlar-role: viewer
-      x-ashlar-verbs: []
+      x-ashlar-verbs: [token revoke]
       responses:
         '200': {description: The caller, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1602,7 +1607,7 @@ paths:
       tags: [access]
       summary: API tokens, without their secrets.
       x-ashlar-role: admin
-      x-ashlar-verbs: [token list]
+      x-ashlar-verbs: [token list, token revoke]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Tokens, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Token'}}}}}
@@ -1624,27 +1629,66 @@ paths:
   /v1/tokens/{token}:
     parameters: [{name: token, in: path, required: true, description: Name of the token, schema: {type: string}}]
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - {name: keepCreated, in: query, description: Keep the API tokens that it created, schema: {type: boolean}}
       operationId: revokeToken
       tags: [access]
-      summary: Revoke an API token.
+      summary: Revoke an API token, and the tokens that it created.
+      description: >-
+        This includes what those tokens created in turn. The caller's own token and its descendants
+        are kept. Join tokens always end with their creator.
       x-ashlar-role: admin
       x-ashlar-verbs: [token revoke]
       responses:
         '204': {description: Revoked}
         default: {$ref: '#/components/responses/Failure'}
   /v1/join-tokens:
+    get:
+      operationId: listJoinTokens
+      tags: [access]
+      summary: The join tokens of all nodes that can still be used, without their secrets.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [token list-join]
+      responses:
+        '200': {description: Tokens, content: {application/json: {schema: {$ref: '#/components/schemas/JoinTokenList'}}}}
+        default: {$ref: '#/components/responses/Failure'}
     post:
       operationId: createJoinToken
       tags: [access]
       summary: Create a token with which one node can join.
       description: >-
-        Only the node that issued the token accepts it, until that node restarts. Needs no leader.
+        Only the node that issued the token accepts it, until that node restarts. It expires no later
+        than the caller's token. Without a leader, only a node's local token can create one.
       x-ashlar-role: admin
       x-ashlar-verbs: [node token]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateJoinToken'}}}}
       responses:
         '201': {description: The token, content: {application/json: {schema: {$ref: '#/components/schemas/NewJoinToken'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/join-tokens/{id}/revoke:
+    parameters: [{name: id, in: path, required: true, description: Id of the join token, schema: {type: string}}]
+    post:
+      operationId: revokeJoinToken
+      tags: [access]
+      summary: Revoke a join token.
+      description: >-
+        The request is forwarded to the node that issued the token. Needs no leader.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [token revoke-join]
+      responses:
+        '204': {description: Revoked}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/join-tokens:
+    get:
+      operationId: listLocalJoinTokens
+      tags: [access]
+      summary: The join tokens of this node; nodes ask each other for them.
+      x-ashlar-role: admin
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: Tokens, content: {application/json: {schema: {$ref: '#/components/schemas/JoinTokenList'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/join:
     get:
@@ -2044,6 +2088,7 @@ components:
         role: {type: string, enum: [admin, operator, viewer]}
         created: {type: string, format: date-time}
         expires: {type: [string, 'null'], format: date-time}
+        createdBy: {type: [string, 'null'], description: 'The token that created it, or that one''s creator after a revocation; absent if unknown'}
     Identity:
       type: object
       required: [role]
@@ -2109,6 +2154,22 @@ components:
       properties:
         secret: {type: string, description: "Includes the issuing node's address and the CA's fingerprint"}
         expires: {type: string, format: date-time}
+        id: {type: [string, 'null'], description: Names it in lists and in the audit log}
+    IssuedJoinToken:
+      type: object
+      required: [id, node, createdBy, created, expires]
+      properties:
+        id: {type: string}
+        node: {type: integer, description: The node that issued it}
+        createdBy: {type: string, description: The token that created it}
+        created: {type: string, format: date-time}
+        expires: {type: string, format: date-time}
+    JoinTokenList:
+      type: object
+      required: [tokens, silent]
+      properties:
+        tokens: {type: array, items: {$ref: '#/components/schemas/IssuedJoinToken'}}
+        silent: {type: array, items: {type: integer}, description: 'Nodes that did not answer, or run older software; their tokens are missing'}
     RaftMember:
       type: object
       required: [node, raft, voter]
@@ -2126,6 +2187,7 @@ components:
         nodes: {type: array, items: {$ref: '#/components/schemas/RaftMember'}, description: The registered nodes}
         highestId: {type: integer, description: Of the nodes that have registered or joined}
         formatVersion: {type: [integer, 'null'], description: The active format version of a founded cluster}
+        clusterKeysSha256: {type: [string, 'null'], description: "Of the key file that a join returns, so that a node can compare its own beforehand"}
     Join:
       type: object
       additionalProperties: false

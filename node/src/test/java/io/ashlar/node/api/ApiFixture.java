@@ -76,6 +76,10 @@ import tools.jackson.databind.node.ObjectNode;
 class ApiFixture {
     final FakeMetadata metadata = Fixtures.founded();
     final Set<Integer> down = new HashSet<>();
+
+    /** Nodes that answer heartbeats although they are in {@link #down}. */
+    final Set<Integer> heartbeats = new HashSet<>();
+
     final Map<Integer, List<String>> stalled = new HashMap<>();
     Links links = Links.WHOLE;
     Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
@@ -242,6 +246,11 @@ class ApiFixture {
         @Override
         public int nearlyFullPercent() {
             return 85;
+        }
+
+        @Override
+        public boolean hasHeartbeat(ProcessId process, Duration within) {
+            return heartbeats.contains(process.node().value());
         }
 
         @Override

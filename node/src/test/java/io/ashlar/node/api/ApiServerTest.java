@@ -1,6 +1,7 @@
 package io.ashlar.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.BootTimeClock;
@@ -14,10 +15,14 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -79,6 +84,69 @@ class ApiServerTest {
         String body = "{\"name\": \"" + "x".repeat(100_000) + "\"}";
         var request = to("/v1/volumes").POST(HttpRequest.BodyPublishers.ofString(body));
         assertThat(send(request).statusCode()).isEqualTo(413);
+    }
+
+    /** Protects programs, which expect a Failure also from what the web server refuses itself. */
+    @Test
+    void everyRefusalHasTheDocumentedBody() throws Exception {
+        String head = "PUT /v1/volumes/db/import/data HTTP/1.1\r\nHost: 127.0.0.1\r\n";
+        for (String rest :
+                List.of(
+                        "Content-Length: 2000000\r\n\r\n",
+                        "Transfer-Encoding: chunked\r\n\r\n200000\r\n")) {
+            assertThat(raw(head + rest))
+                    .startsWith("HTTP/1.1 413")
+                    .contains("application/json", "{\"code\":\"too_large\",", "\"remedy\":");
+        }
+        assertThat(raw(head + "Content-Length: x\r\n\r\n"))
+                .startsWith("HTTP/1.1 400")
+                .contains("{\"code\":\"invalid\",");
+    }
+
+    /** Protects imports and exports from clients that stop sending or reading. */
+    @Test
+    @Timeout(120)
+    void stalledTransfersAreClosedAndGiveBackTheirPermits() throws Exception {
+        int port = server.port();
+        server.close();
+        var address = new HostPort("127.0.0.1", port);
+        server =
+                ApiServer.start(
+                        fixture.api, new BootTimeClock(), address, 256, Duration.ofSeconds(2));
+        fixture.create("{\"name\": \"db\", \"size\": \"1MiB\"}");
+        fixture.send("POST", "/v1/snapshots", "{\"volumes\": [\"db\"], \"name\": \"s\"}");
+        String data = "/v1/volumes/db/snapshots/s/data";
+        String host = " HTTP/1.1\r\nHost: 127.0.0.1\r\n";
+        String upload = "PUT /v1/volumes/db/import/data" + host + "Content-Length: 4096\r\n\r\nx";
+        String downloads = ("GET " + data + host + "\r\n").repeat(64);
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 2 * 25; i++) {
+                Socket socket = new Socket("127.0.0.1", port);
+                stalled.add(socket);
+                socket.getOutputStream()
+                        .write(
+                                (i % 2 == 0 ? upload : downloads)
+                                        .getBytes(StandardCharsets.US_ASCII));
+            }
+            for (int i = 0; i < stalled.size(); i += 2) {
+                assertThat(stalled.get(i).getInputStream().readAllBytes()).isEmpty();
+            }
+            // A write fails once the node has closed the connection.
+            Awaitility.await()
+                    .forever()
+                    .untilAsserted(() ->
+                            assertThatIOException()
+                                    .isThrownBy(() -> stalled.get(1).getOutputStream().write(' ')));
+            assertThat(send(to(data)).body()).hasSize(1 << 20);
+            var put =
+                    to("/v1/volumes/db/import/data").PUT(HttpRequest.BodyPublishers.ofString("x"));
+            assertThat(send(put).statusCode()).isEqualTo(400);
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
     }
 
     /** Protects an open interface from web pages in a browser of the same machine. */

@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
+import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.HealthSchemas.HealthReport;
 import io.ashlar.common.Build;
@@ -96,6 +97,18 @@ class HealthCodesTest extends ApiFixture {
                 .matches(condition -> condition.mutedUntil() != null);
     }
 
+    @Test
+    void groupsStayAvailableWhileOnlyTheApiOfANodeIsUnreachable() {
+        down.add(2);
+        heartbeats.add(2);
+        HealthReport report = report();
+        assertThat(report.status()).isEqualTo("WARNING");
+        assertThat(find(report, HealthCode.GROUPS_DEGRADED)).isEmpty();
+        assertThat(find(report, HealthCode.NODE_DOWN).getFirst().message()).contains("heartbeats");
+        assertThat(get("/v1/status", ClusterSchemas.Status.class).placementGroups().unavailable())
+                .isZero();
+    }
+
     private static String lower(Severity severity) {
         return severity.name().toLowerCase(Locale.ROOT);
     }
@@ -151,6 +164,17 @@ class HealthCodesTest extends ApiFixture {
                             "node/1",
                             () -> LOCAL.metadataDisk(Path.of("/metadata"), 100L << 20),
                             () -> LOCAL.metadataDisk(Path.of("/metadata"), 200L << 20));
+            case DIRECTORY_EXPOSED ->
+                    local(
+                            "node/1",
+                            () -> LOCAL.directoryModes(List.of(Path.of("/disk"))),
+                            () -> LOCAL.directoryModes(List.of()));
+            case NODE_NOT_STARTED -> {
+                metadata.apply(new Command.SetNodeKey(new NodeId(4), "", "a".repeat(64)));
+                yield new Problem(
+                        "node/4",
+                        () -> metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104))));
+            }
             case BACKUP_FAILED ->
                     local(
                             "node/1",

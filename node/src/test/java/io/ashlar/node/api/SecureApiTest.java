@@ -4,162 +4,40 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.api.AccessSchemas;
-import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.NodeAdmission;
-import io.ashlar.node.configuration.ConfigurationFile;
-import io.ashlar.node.configuration.HostPort;
-import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.node.Fixtures;
 import io.ashlar.security.CertificateAuthority;
-import io.ashlar.security.ClusterTrust;
-import io.ashlar.security.NodeCredentials;
 import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
-import io.ashlar.security.TlsDirectory;
 import java.io.IOException;
-import java.net.ServerSocket;
-import java.net.URI;
+import java.net.Socket;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** The API of a secure node, over HTTPS: who may do what. */
-class SecureApiTest {
-    private static final UUID CLUSTER = new UUID(3, 4);
-    private static final CertificateAuthority CA =
-            CertificateAuthority.create(CLUSTER, Instant.now());
-    private static final ClusterTrust TRUST = ClusterTrust.of(CA.certificate());
-    private static final String ROOT = Secrets.newApiToken();
+class SecureApiTest extends SecureApiFixture {
     private static final List<String> ROLES = List.of("viewer", "operator", "admin");
-
-    private final ApiFixture fixture = new ApiFixture();
-    private HttpClient client = HttpClient.newBuilder().sslContext(TRUST.context()).build();
-
-    @TempDir private Path files;
-    private ApiServer server;
-
-    @BeforeEach
-    void start() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        Files.createDirectories(files.resolve("data"));
-        Files.writeString(files.resolve("cluster.keys"), "the keys\n");
-        Files.writeString(
-                files.resolve("node.yaml"),
-                """
-                cluster: %s
-                node: 1
-                addresses: {iscsi: '127.0.0.1:1', data: '127.0.0.1:2', liveness: '127.0.0.1:3',
-                  raft: '127.0.0.1:4', api: '127.0.0.1:%s'}
-                voters: [{node: 1, raft: '127.0.0.1:4'}]
-                metadataDirectory: .
-                dataDirectories: [data]
-                keyFile: cluster.keys
-                security: {directory: tls}
-                """
-                        .formatted(CLUSTER, port));
-        NodeConfiguration configuration = ConfigurationFile.read(files.resolve("node.yaml"));
-        TlsDirectory directory = new TlsDirectory(files.resolve("tls"));
-        directory.write(CA, CertificateAuthority.newKeyPair());
-        var credentials =
-                new NodeCredentials(
-                        new NodeCredentials.Settings(
-                                directory,
-                                files,
-                                CLUSTER,
-                                new NodeId(1),
-                                List.of("127.0.0.1"),
-                                Duration.ofDays(1)),
-                        InstantSource.system());
-        var security =
-                new ApiSecurity(
-                        credentials,
-                        credentials.tls(
-                                peer -> NodeAdmission.refusal(fixture.metadata.state(), peer)),
-                        Secrets.hash(ROOT),
-                        configuration);
-        server =
-                ApiServer.start(
-                        fixture.api(Optional.of(security)),
-                        new BootTimeClock(),
-                        new HostPort("127.0.0.1", port),
-                        16);
-    }
-
-    @AfterEach
-    void stop() {
-        client.shutdownNow();
-        server.close();
-    }
-
-    private HttpResponse<String> send(
-            String token, String method, String path, Object body, String... headers)
-            throws IOException, InterruptedException {
-        var request =
-                HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port() + path));
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        if (headers.length > 0) {
-            request.headers(headers);
-        }
-        request.method(
-                method,
-                body == null
-                        ? HttpRequest.BodyPublishers.noBody()
-                        : HttpRequest.BodyPublishers.ofString(
-                                Json.MAPPER.writeValueAsString(body)));
-        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static JsonNode json(HttpResponse<String> response) {
-        assertThat(response.statusCode()).as(response.body()).isBetween(200, 299);
-        return Json.MAPPER.readTree(response.body());
-    }
-
-    private static void assertRefused(HttpResponse<String> response, int status, String message) {
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-        assertThat(response.body()).contains(message);
-    }
-
-    private String token(String name, String role, Long seconds) throws Exception {
-        var body = new AccessSchemas.CreateToken(name, role, seconds);
-        return json(send(ROOT, "POST", "/v1/tokens", body)).path("secret").asString();
-    }
-
-    private String joinToken(Long seconds) throws Exception {
-        var body = new AccessSchemas.CreateJoinToken(seconds);
-        return json(send(ROOT, "POST", "/v1/join-tokens", body)).path("secret").asString();
-    }
-
-    private HttpResponse<String> join(String token, int node, KeyPair keys) throws Exception {
-        var body = new AccessSchemas.Join(node, "127.0.0.1", Pem.of(keys.getPublic()), null);
-        return send(token, "POST", "/v1/join", body);
-    }
 
     private record Operation(String method, String path, String role) {}
 
@@ -220,6 +98,72 @@ class SecureApiTest {
                     .as(role)
                     .isNotIn(401, 403);
         }
+    }
+
+    private record JobCase(String role, Map<String, Object> body) {}
+
+    /** Drains and rebuilds change nodes. A new kind of job fails the next test until it is here. */
+    private static final Map<Class<?>, JobCase> JOBS =
+            Map.of(
+                    JobKind.Drain.class, new JobCase("admin", Map.of("kind", "DRAIN", "node", 2)),
+                    JobKind.Rebuild.class,
+                            new JobCase("admin", Map.of("kind", "REBUILD", "node", 3)),
+                    JobKind.Rebalance.class, new JobCase("operator", Map.of("kind", "REBALANCE")),
+                    JobKind.Scrub.class, new JobCase("operator", Map.of("kind", "SCRUB")),
+                    JobKind.Flatten.class,
+                            new JobCase("operator", Map.of("kind", "FLATTEN", "volume", "clone")),
+                    JobKind.MovePool.class,
+                            new JobCase(
+                                    "operator",
+                                    Map.of("kind", "MOVE_POOL", "volume", "db", "pool", "other")));
+
+    /** Each kind of job against each role: its start, and each action on it. */
+    @TestFactory
+    Stream<DynamicTest> everyJobKindAndActionNeedsItsRole() throws Exception {
+        Map<String, String> tokens = new HashMap<>();
+        for (String role : ROLES) {
+            tokens.put(role, token(role, role, null));
+        }
+        fixture.metadata.apply(new Command.RegisterNode(Fixtures.node(4, 104)));
+        for (String volume : List.of("db", "base")) {
+            json(send(ROOT, "POST", "/v1/volumes", Map.of("name", volume, "size", "1MiB")));
+        }
+        json(send(ROOT, "POST", "/v1/snapshots", Map.of("volumes", List.of("base"), "name", "s")));
+        json(send(ROOT, "POST", "/v1/volumes/base/snapshots/s/clone", Map.of("name", "clone")));
+        json(send(ROOT, "POST", "/v1/pools", Map.of("name", "other")));
+        fixture.down.add(3);
+        ControlState prepared = fixture.metadata.state();
+        return Stream.of(JobKind.class.getPermittedSubclasses())
+                .map(kind ->
+                        DynamicTest.dynamicTest(
+                                kind.getSimpleName(),
+                                () -> {
+                                    fixture.metadata.replaceState(prepared);
+                                    assertThat(JOBS).containsKey(kind);
+                                    checkJob(JOBS.get(kind), tokens);
+                                }));
+    }
+
+    private void checkJob(JobCase job, Map<String, String> tokens) throws Exception {
+        long id = asLeastRole(job.role, tokens, "/v1/jobs", job.body).path("id").asLong();
+        for (var action : Command.ChangeJob.Wish.values()) {
+            String path = "/v1/jobs/" + id + "/" + action.name().toLowerCase(Locale.ROOT);
+            asLeastRole(job.role, tokens, path, null);
+        }
+    }
+
+    /** Lesser roles are refused, also in a dry run, and change nothing; this one succeeds. */
+    private JsonNode asLeastRole(String role, Map<String, String> tokens, String path, Object body)
+            throws Exception {
+        ControlState before = fixture.metadata.state();
+        for (String lesser : ROLES.subList(0, ROLES.indexOf(role))) {
+            for (String query : List.of("", "?dryRun=true")) {
+                assertRefused(
+                        send(tokens.get(lesser), "POST", path + query, body), 403, "forbidden");
+            }
+        }
+        assertThat(fixture.metadata.state()).isEqualTo(before);
+        return json(send(tokens.get(role), "POST", path, body));
     }
 
     /** Protects the roles themselves from a careless line in the contract. */
@@ -326,6 +270,64 @@ class SecureApiTest {
         assertThat(log.valueStream().map(entry -> entry.path("token").asString()))
                 .containsExactly("root@node1", "ci");
         assertThat(log.toString()).doesNotContain("192.0.2.99");
+    }
+
+    @Test
+    void eachExportHasOneAuditEntry() throws Exception {
+        String token = token("backup", "operator", null);
+        String data = snapshotData();
+        for (String export : List.of("first", "second")) {
+            for (int offset = 0; offset < 3 * 4096; offset += 4096) {
+                String query = "?length=4096&offset=" + offset + "&export=" + export;
+                assertThat(send(token, "GET", data + query, null).statusCode()).isEqualTo(200);
+            }
+        }
+        assertThat(auditLog()).filteredOn(("backup GET " + data)::equals).hasSize(2);
+
+        // A program that names no export is recorded, too. A read without a leader is, later.
+        fixture.metadata.inTouch = false;
+        assertThat(send(token, "GET", data + "?length=4096", null).statusCode()).isEqualTo(200);
+        fixture.metadata.inTouch = true;
+        for (int i = 0; i < 2; i++) {
+            assertThat(send(token, "GET", data + "?length=4096", null).statusCode()).isEqualTo(200);
+        }
+        assertThat(auditLog()).filteredOn(("backup GET " + data)::equals).hasSize(3);
+    }
+
+    /** Creates a snapshot, and returns the path of its data. */
+    private String snapshotData() throws Exception {
+        json(send(ROOT, "POST", "/v1/volumes", Map.of("name", "db", "size", "1MiB")));
+        json(send(ROOT, "POST", "/v1/snapshots", Map.of("volumes", List.of("db"), "name", "s")));
+        JsonNode snapshot = json(send(ROOT, "GET", "/v1/volumes/db/snapshots/s", null));
+        return "/v1/volumes/db/snapshots/" + snapshot.path("id").asString() + "/data";
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"viewer", "operator"})
+    @Timeout(120)
+    void stalledUploadsBlockNeitherExportsNorJoins(String role) throws Exception {
+        String token = token("stalled", role, null);
+        String data = snapshotData();
+        List<Socket> uploads = new ArrayList<>();
+        try {
+            for (int i = 0; i < 24; i++) {
+                uploads.add(beginUpload(token, "PUT", "/v1/volumes/db/import/data", 1 << 20));
+            }
+            assertThat(send(ROOT, "GET", data + "?length=4096", null).statusCode()).isEqualTo(200);
+            json(join(joinToken(null), 9, CertificateAuthority.newKeyPair()));
+            if (role.equals("viewer")) {
+                assertThat(send(ROOT, "PUT", "/v1/volumes/db/import/data", "x").statusCode())
+                        .isBetween(400, 499);
+            }
+            // The uploads are still open, so it was not their timeout that let the others through.
+            uploads.getFirst().getOutputStream().write(new byte[1 << 20]);
+            assertThat(responseHead(uploads.getFirst()))
+                    .startsWith(role.equals("viewer") ? "HTTP/1.1 403" : "HTTP/1.1 400");
+        } finally {
+            for (Socket upload : uploads) {
+                upload.close();
+            }
+        }
     }
 
     @Test
