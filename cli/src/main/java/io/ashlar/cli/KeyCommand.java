@@ -1,9 +1,12 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.setup.FileOwners;
+import io.ashlar.common.Reason;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.common.crypt.KeyId;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,11 +49,18 @@ final class KeyCommand {
         boolean isNew = !Files.exists(file);
         try {
             KeyId id = KeyFile.add(file);
+            if (isNew) {
+                FileOwners.giveKeyFileToItsNode(file);
+            }
             PrintWriter out = spec.commandLine().getOut();
             out.printf("%s %s key %s%n", file, isNew ? "made, with" : "has the newer", id);
             out.flush();
         } catch (KeyFileException e) {
             throw CliException.failed(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "%s was made, but cannot be given to the node's user (%s); 'chown' it"
+                            .formatted(file, Reason.of(e)));
         }
     }
 

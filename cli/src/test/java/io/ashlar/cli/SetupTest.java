@@ -10,8 +10,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +119,44 @@ class SetupTest {
         Files.writeString(file, flow);
         assertThat(secure(file).errors()).contains("cannot be edited automatically");
         assertThat(file).hasContent(flow);
+    }
+
+    /** Root sets up a node that runs as another user, and later adds a key. */
+    @Test
+    @Tag("needs.root")
+    void filesForTheNodeBelongToItsUser() throws IOException {
+        UserPrincipal user =
+                root.getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName("nobody");
+        Files.setOwner(Files.createDirectories(machine(1).resolve("metadata")), user);
+        assertThat(setUp(1, "cluster", "init", "--voters", VOTERS).exitCode()).isZero();
+        Path keys = machine(1).resolve("etc/cluster.keys");
+        for (String file : List.of("etc/cluster.keys", "etc/tls/node.key", "metadata/bootstrap")) {
+            assertThat(Files.getOwner(machine(1).resolve(file))).as(file).isEqualTo(user);
+        }
+
+        Files.delete(keys);
+        assertThat(run(List.of("key", "create", keys.toString())).output()).contains("made");
+        assertThat(Files.getOwner(keys)).isEqualTo(user);
+    }
+
+    @Test
+    @Tag("needs.root")
+    void aNewKeyKeepsTheOwnerOfTheFileAndALinkToIt() throws IOException {
+        Path keys = root.resolve("elsewhere.keys");
+        run(List.of("key", "create", keys.toString()));
+        UserPrincipal user =
+                root.getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName("nobody");
+        Files.setOwner(keys, user);
+        Path link = Files.createSymbolicLink(root.resolve("link"), keys);
+        for (Path file : List.of(keys, link)) {
+            assertThat(run(List.of("key", "create", file.toString())).output()).contains("newer");
+            assertThat(Files.getOwner(file)).isEqualTo(user);
+        }
+        assertThat(link).isSymbolicLink();
     }
 
     @Test

@@ -4,10 +4,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import org.jspecify.annotations.Nullable;
 
 /** Writes small files so that a power failure leaves either the old or the new contents. */
 public final class DurableFile {
@@ -22,6 +27,22 @@ public final class DurableFile {
      * @param mode as {@code ls -l} prints it; until it is set, only the owner can read the contents
      */
     public static void write(Path file, byte[] contents, String mode) throws IOException {
+        write(file, contents, mode, null);
+    }
+
+    /**
+     * As {@link #write}, for an existing file. It keeps its owner and mode, also when root does
+     * this, and a symbolic link to it stays a link.
+     */
+    public static void rewrite(Path file, byte[] contents) throws IOException {
+        Path target = file.toRealPath();
+        PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
+        write(target, contents, PosixFilePermissions.toString(before.permissions()), before);
+    }
+
+    private static void write(
+            Path file, byte[] contents, String mode, @Nullable PosixFileAttributes owners)
+            throws IOException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         Path draft = Files.createTempFile(directory, ".draft", "");
         try {
@@ -30,9 +51,19 @@ public final class DurableFile {
                 while (buffer.hasRemaining()) {
                     channel.write(buffer);
                 }
+                var view =
+                        Files.getFileAttributeView(
+                                draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+                if (owners != null
+                        && owners.permissions().contains(PosixFilePermission.GROUP_READ)) {
+                    view.setGroup(owners.group());
+                }
+                view.setPermissions(PosixFilePermissions.fromString(mode));
+                if (owners != null) {
+                    view.setOwner(owners.owner());
+                }
                 channel.force(true);
             }
-            Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(mode));
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(draft);

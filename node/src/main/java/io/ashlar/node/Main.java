@@ -6,6 +6,7 @@ import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.startup.Logging;
 import io.ashlar.node.startup.NodeAssembly;
+import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
@@ -28,6 +29,7 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         Locale.setDefault(Locale.ROOT); // also what libraries write into files and names
         Logging.silence();
+        Umask.restrictToOwner();
         Check.haltOnViolation();
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, error) -> LOG.error("uncaught exception on {}", thread.getName(), error));

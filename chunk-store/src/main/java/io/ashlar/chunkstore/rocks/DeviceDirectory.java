@@ -5,6 +5,7 @@ import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.PrivateDirectory;
 import io.ashlar.common.RandomSource;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ public final class DeviceDirectory {
                                 + " is not empty and holds no device; choose an empty directory, or"
                                 + " empty this one if what is in it is not needed");
             }
+            PrivateDirectory.restrict(directory);
             DeviceId device = new DeviceId(randomUuid(random));
             new RocksStore(config, directory.resolve(DATABASE), true, Optional.empty()).close();
             DeviceIdentity.forceDirectory(directory.resolve(DATABASE));

@@ -9,9 +9,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyPair;
 import java.util.Optional;
 
@@ -41,6 +38,7 @@ final class ExistingNode {
                     "the directory of %s, or %s, is missing or not writable; run this as root"
                             .formatted(this.file, configuration.metadataDirectory()));
         }
+        WriteCheck.check(TlsFiles.files(directory, configuration.metadataDirectory()));
     }
 
     NodeFile configuration() {
@@ -73,24 +71,13 @@ final class ExistingNode {
         try {
             files.write(directory, configuration.metadataDirectory());
             if (securedText.isPresent()) {
-                replace(file.toRealPath(), securedText.get());
+                DurableFile.rewrite(file, securedText.get().getBytes(StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw CliException.failed(
                     "the credentials cannot be written: %s (%s); correct that, and run this again"
                             .formatted(e.getMessage(), Reason.of(e)));
         }
-    }
-
-    private static void replace(Path target, String text) throws IOException {
-        PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
-        DurableFile.write(
-                target,
-                text.getBytes(StandardCharsets.UTF_8),
-                PosixFilePermissions.toString(before.permissions()));
-        var view = Files.getFileAttributeView(target, PosixFileAttributeView.class);
-        view.setOwner(before.owner());
-        view.setGroup(before.group());
     }
 
     boolean hasCa() {

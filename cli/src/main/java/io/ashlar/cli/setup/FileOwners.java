@@ -5,15 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Gives a node's files to the user that it runs as. Root leaves files of its own in a recovery, and
  * a reinstalled system may have another id for that user.
  */
-final class FileOwners {
+public final class FileOwners {
     private FileOwners() {}
 
     /** Creates the directory if it was lost. */
@@ -24,10 +26,43 @@ final class FileOwners {
         }
     }
 
+    /** Creates a directory that the node's user can enter, whatever root's umask is. */
+    static void createReadableDirectories(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            createReadableDirectories(directory.toAbsolutePath().resolveSibling(""));
+            Files.createDirectory(directory);
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+    }
+
+    /** As root, gives those of the files that exist to the owner of the metadata directory. */
+    static void giveToNode(Path metadata, List<Path> files) throws IOException {
+        UserPrincipal owner = Files.getOwner(metadata);
+        for (Path file : files) {
+            if (isRoot() && Files.exists(file)) {
+                setOwner(file, owner);
+            }
+        }
+    }
+
+    /** Gives a new key file to the node that names it, in this machine's or a sibling node.yaml. */
+    public static void giveKeyFileToItsNode(Path keyFile) throws IOException {
+        for (Path configuration :
+                List.of(keyFile.resolveSibling(NodeFile.NAME), Path.of(NodeFile.DEFAULT_PATH))) {
+            Optional<NodeFile> node = NodeFile.readIfPossible(configuration);
+            if (node.isPresent()
+                    && node.get().hasKeyFile(keyFile)
+                    && Files.isDirectory(node.get().metadataDirectory())) {
+                giveToNode(node.get().metadataDirectory(), List.of(keyFile));
+                return;
+            }
+        }
+    }
+
     /** Gives everything in these directories to the owner of the metadata directory. */
     static void followMetadataDirectory(Path metadata, List<Path> disks) throws IOException {
         UserPrincipal owner = Files.getOwner(metadata);
-        if (!System.getProperty("user.name").equals("root") || owner.getName().equals("root")) {
+        if (!isRoot() || owner.getName().equals("root")) {
             return;
         }
         give(metadata, owner);
@@ -44,10 +79,18 @@ final class FileOwners {
         try (Stream<Path> files = Files.walk(real)) {
             for (Path file :
                     files.filter(each -> !each.startsWith(real.resolve("lost+found"))).toList()) {
-                Files.getFileAttributeView(
-                                file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                        .setOwner(owner);
+                setOwner(file, owner);
             }
         }
+    }
+
+    /** Follows no link: the node's user could have pointed it at any file. */
+    private static void setOwner(Path file, UserPrincipal owner) throws IOException {
+        Files.getFileAttributeView(file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                .setOwner(owner);
+    }
+
+    private static boolean isRoot() {
+        return System.getProperty("user.name").equals("root");
     }
 }

@@ -188,6 +188,16 @@ public final class NodeFile {
                 : Optional.empty();
     }
 
+    /** Whether its {@code keyFile} is this existing file. */
+    boolean hasKeyFile(Path keyFile) throws IOException {
+        JsonNode name = root.path("keyFile");
+        if (!name.isString()) {
+            return false;
+        }
+        Path own = path(name, "keyFile");
+        return Files.exists(own) && Files.isSameFile(own, keyFile);
+    }
+
     /** Empty if they are malformed. */
     List<Path> dataDirectories() {
         try {

@@ -89,6 +89,14 @@ final class NodeSetup {
         return configuration.resolveSibling("");
     }
 
+    Path keyFile() {
+        return configuration.resolveSibling(KEY_FILE);
+    }
+
+    private TlsDirectory tlsDirectory() {
+        return new TlsDirectory(configuration.resolveSibling(TlsFiles.DIRECTORY));
+    }
+
     /** Whether the files were written; they are not in a dry run. */
     boolean run(Membership membership, boolean isSecure, Keys keys) {
         String text = text(membership) + "security: " + security(isSecure) + "\n";
@@ -97,6 +105,7 @@ final class NodeSetup {
             if (options.isDryRun) {
                 out.print(text);
             } else {
+                checkWritable(isSecure);
                 write(text, membership, keys);
             }
         } catch (IOException e) {
@@ -178,32 +187,37 @@ final class NodeSetup {
         }
     }
 
+    private void checkWritable(boolean isSecure) {
+        WriteCheck.check(List.of(configuration, keyFile(), metadata.resolve(BOOTSTRAP_MARKER)));
+        if (isSecure) {
+            WriteCheck.check(TlsFiles.files(tlsDirectory(), metadata));
+        }
+    }
+
     private void warn(String warning) {
         err.println("ashlar: warning: " + warning);
         err.flush();
     }
 
     private void write(String text, Membership membership, Keys keys) throws IOException {
-        Files.createDirectories(directory());
+        FileOwners.createReadableDirectories(directory());
         Files.createDirectories(metadata);
-        Path keyFile = configuration.resolveSibling(KEY_FILE);
-        Optional<TlsFiles> tls = keys.writeTo(keyFile);
+        if (isService(configuration)) {
+            prepareService();
+        }
+        // This uses up a join token, so whatever else can fail comes before it.
+        Optional<TlsFiles> tls = keys.writeTo(keyFile());
         if (rejoin.isPresent()) {
             rejoin.get().writeTo(metadata);
         } else if (membership.voters.containsKey(membership.node)) {
             DurableFile.write(metadata.resolve(BOOTSTRAP_MARKER), new byte[0], DurableFile.PUBLIC);
         }
-        if (isService(configuration)) {
-            prepareService(keyFile);
-        }
+        FileOwners.giveToNode(metadata, List.of(keyFile(), metadata.resolve(BOOTSTRAP_MARKER)));
         if (rejoin.isPresent()) {
             FileOwners.followMetadataDirectory(metadata, disks);
         }
         if (tls.isPresent()) {
-            tls.get()
-                    .write(
-                            new TlsDirectory(configuration.resolveSibling(TlsFiles.DIRECTORY)),
-                            metadata);
+            tls.get().write(tlsDirectory(), metadata);
         }
         DurableFile.write(configuration, text.getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
         out.printf(
@@ -233,8 +247,8 @@ final class NodeSetup {
         }
     }
 
-    /** Gives the package's user its files, and has the unit wait for the disks. */
-    private void prepareService(Path keyFile) throws IOException {
+    /** Gives the package's user its directories, and has the unit wait for the disks. */
+    private void prepareService() throws IOException {
         UserPrincipal user = serviceUser();
         List<Path> directories = new ArrayList<>(disks);
         directories.add(metadata);
@@ -245,9 +259,6 @@ final class NodeSetup {
             mounts.append("RequiresMountsFor=")
                     .append(quoted(directory).replace("%", "%%"))
                     .append('\n');
-        }
-        if (Files.exists(keyFile)) {
-            Files.setOwner(keyFile, user);
         }
         Files.createDirectories(MOUNTS.resolveSibling(""));
         DurableFile.write(

@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.UserPrincipal;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -34,15 +35,17 @@ public record TlsFiles(
         // Whatever root's umask is, the node must enter it, and users may read ca.crt.
         Files.setPosixFilePermissions(
                 directory.path(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        UserPrincipal owner = Files.getOwner(metadataDirectory);
-        for (Path file : directory.files()) {
-            if (!Files.getOwner(file).equals(owner)) {
-                Files.setOwner(file, owner);
-            }
-        }
         if (certificate.isPresent()) {
             TlsDirectory.writeCertificate(metadataDirectory, certificate.get());
         }
+        FileOwners.giveToNode(metadataDirectory, files(directory, metadataDirectory));
+    }
+
+    /** All that {@link #write} may write. */
+    static List<Path> files(TlsDirectory directory, Path metadataDirectory) {
+        List<Path> files = new ArrayList<>(directory.files());
+        files.add(metadataDirectory.resolve(TlsDirectory.CERTIFICATE_FILE));
+        return files;
     }
 
     @Override

@@ -1,20 +1,16 @@
 package io.ashlar.common.crypt;
 
+import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import io.ashlar.common.SavedText;
 import io.ashlar.common.Secret;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -47,7 +43,7 @@ public final class KeyFile {
     }
 
     /**
-     * Adds a new key to a file, or makes the file.
+     * Adds a new key to a file, which keeps its owner, or makes the file.
      *
      * @return the id of the new key
      * @throws KeyFileException if the file cannot be used or written; it is as it was then
@@ -126,29 +122,12 @@ public final class KeyFile {
 
     /** Replaces the file atomically and fsyncs it: losing a key loses everything sealed with it. */
     private static void replace(Path file, String text) throws KeyFileException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         try {
-            Files.deleteIfExists(temporary);
-            var mode =
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------"));
-            try (FileChannel out =
-                    FileChannel.open(
-                            temporary,
-                            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                            mode)) {
-                ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-                while (bytes.hasRemaining()) {
-                    out.write(bytes);
-                }
-                out.force(true);
-            }
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-            Path directory = file.toAbsolutePath().getParent();
-            if (directory != null) {
-                try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-                    entries.force(true);
-                }
+            if (Files.exists(file)) {
+                DurableFile.rewrite(file, bytes);
+            } else {
+                DurableFile.write(file, bytes, DurableFile.PRIVATE);
             }
         } catch (IOException | UnsupportedOperationException e) {
             throw new KeyFileException(

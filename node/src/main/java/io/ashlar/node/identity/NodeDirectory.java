@@ -5,6 +5,7 @@ import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PrivateDirectory;
 import io.ashlar.common.RandomSource;
 import io.ashlar.node.OperatorException;
 import java.io.IOException;
@@ -133,6 +134,7 @@ public final class NodeDirectory implements AutoCloseable {
 
     private void claim(UUID cluster, NodeId node) throws IOException {
         if (!identity.exists()) {
+            PrivateDirectory.restrict(directory);
             Map<String, String> fields = new LinkedHashMap<>();
             fields.put("cluster", cluster.toString());
             fields.put("node", Integer.toString(node.value()));

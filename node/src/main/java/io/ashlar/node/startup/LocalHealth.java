@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Collects the health conditions that the parts of this node report. Thread-safe. */
@@ -26,7 +27,12 @@ final class LocalHealth implements AutoCloseable {
 
         LocalChecks checks = new LocalChecks(configuration.node());
         Path metadata = configuration.metadataDirectory();
+        ExposedDirectories directories =
+                new ExposedDirectories(
+                        Stream.concat(Stream.of(metadata), configuration.dataDirectories().stream())
+                                .toList());
         add(events::conditions);
+        add(() -> checks.directoryModes(directories.find()));
         add(() -> checks.exposure(NodeSecurity.isExposed(configuration)));
         add(() -> checks.metadataDisk(metadata, metadata.toFile().getUsableSpace()));
         add(() -> checks.openFiles(descriptors.isLimited(), descriptors.iscsiConnections()));

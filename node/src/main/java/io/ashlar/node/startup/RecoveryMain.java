@@ -32,6 +32,7 @@ public final class RecoveryMain {
     public static void main(String[] arguments) {
         Locale.setDefault(Locale.ROOT);
         Logging.silence();
+        Umask.restrictToOwner();
         List<String> options = List.of(arguments).subList(3, arguments.length);
         int code = OperatorException.EXIT_START;
         try (StoppedNode node =

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -64,12 +65,24 @@ final class SecureClusterIT {
             usedToken = machines.joinToken(1);
             if (node == 2) {
                 machines.setUp(node, "node", "join", "--token", usedToken, "--dry-run").orThrow();
+                failLocalChecks(node);
             }
             machines.setUp(node, "node", "join", "--token", usedToken).orThrow();
             machines.edit(node, SECTION, SHORT_LIVED);
         }
         machines.start(2, 3);
         assertThat(machines.awaitHealthy(3).path("warnings")).isEmpty();
+    }
+
+    /** These must not use up the token, with which the node joins afterwards. */
+    private static void failLocalChecks(int node) throws Exception {
+        Files.createDirectories(machines.file(node, "etc"));
+        for (String obstacle : List.of("etc/cluster.keys", "etc/tls")) {
+            Path file = Files.writeString(machines.file(node, obstacle), "something else");
+            assertThat(machines.setUp(node, "node", "join", "--token", usedToken).errors())
+                    .contains(file.toString());
+            Files.delete(file);
+        }
     }
 
     @AfterAll
@@ -320,6 +333,7 @@ final class SecureClusterIT {
                                 .lines()
                                 .filter(line -> line.contains("alices")))
                 .hasSizeGreaterThanOrEqualTo(2)
+                .satisfiesOnlyOnce(line -> assertThat(line).contains("/data"))
                 .allMatch(line -> line.contains(" alice "));
 
         assertThat(machines.asRoot(3, "token", "list").orThrow().output())
@@ -327,6 +341,77 @@ final class SecureClusterIT {
         machines.asRoot(3, "token", "revoke", "alice").orThrow();
         assertThat(machines.ashlar("volume", "list").errors()).contains("unknown or was revoked");
         assertThat(machines.ashlar("logout").orThrow().output()).contains("deleted");
+
+        JsonNode admin = machines.json(1, "token", "create", "bob", "--role=admin");
+        String bob = "Authorization: Bearer " + admin.path("secret").asString();
+        String child = "{\"name\": \"script\", \"role\": \"admin\"}";
+        assertThat(
+                        curl("https://" + machines.api(2) + "/v1/tokens", "-H", bob, "-d", child)
+                                .output())
+                .endsWith("201");
+        assertThat(machines.asRoot(3, "token", "revoke", "bob").orThrow().output())
+                .contains("revoked what it created: script");
+        assertThat(machines.asRoot(1, "token", "list").orThrow().output()).doesNotContain("script");
+    }
+
+    @Test
+    @Order(3)
+    void joinTokensAreListedAndRevokedThroughAnyNode() throws Exception {
+        JsonNode made = machines.json(2, "node", "token");
+        String id = made.path("id").asString();
+        assertThat(machines.asRoot(3, "token", "list-join").orThrow().output())
+                .contains(id, "root@node2")
+                .doesNotContain("did not list");
+        machines.asRoot(3, "token", "revoke-join", id).orThrow();
+        assertThat(
+                        machines.setUp(4, "node", "join", "--token", made.path("secret").asString())
+                                .errors())
+                .contains("the join token was revoked");
+        assertThat(machines.asRoot(1, "audit").orThrow().output().lines())
+                .anyMatch(line -> line.contains(id + "/revoke") && line.contains("root@node3"));
+    }
+
+    @Test
+    @Order(3)
+    void filesArePrivateAndHealthReportsADirectoryThatIsNot() throws Exception {
+        for (String directory : List.of("metadata", "disk")) {
+            // The certificate and the copy of the configuration are public.
+            List<String> find =
+                    List.of("find", machines.file(2, directory).toString(), "-ignore_readdir_race");
+            assertThat(
+                            run(
+                                            find,
+                                            "-perm",
+                                            "/077",
+                                            "!",
+                                            "-name",
+                                            "node.crt",
+                                            "!",
+                                            "-name",
+                                            "node.yaml")
+                                    .output())
+                    .isEmpty();
+        }
+        Path disk = machines.file(2, "disk");
+        Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Waiting.until(
+                "health reports the directory",
+                TIMEOUT,
+                () ->
+                        machines.json(1, "status")
+                                .path("warnings")
+                                .toString()
+                                .contains(disk.toString()),
+                () -> machines.json(1, "status").toString());
+        Files.setPosixFilePermissions(disk, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    @Order(3)
+    void aPathCannotForgeALineOfTheLog() throws Exception {
+        machines.asRoot(1, "api", "POST", "/v1/x%0Aforged%1B");
+        machines.awaitLog(1, "/v1/x\\nforged\\u001b");
+        assertThat(machines.log(1)).doesNotContain("\nforged", "\u001b");
     }
 
     private static Instant expiry(int node) throws Exception {
