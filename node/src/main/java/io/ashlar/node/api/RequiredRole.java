@@ -30,6 +30,7 @@ final class RequiredRole {
                     Command.CompressPool _,
                     Command.DeletePool _,
                     Command.ChangeSettings _,
+                    Command.SetVoters _,
                     Command.FinalizeUpgrade _,
                     Command.CreateToken _,
                     Command.IssueToken _,
