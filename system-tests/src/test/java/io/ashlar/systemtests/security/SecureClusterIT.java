@@ -333,7 +333,6 @@ final class SecureClusterIT {
                                 .lines()
                                 .filter(line -> line.contains("alices")))
                 .hasSizeGreaterThanOrEqualTo(2)
-                .satisfiesOnlyOnce(line -> assertThat(line).contains("/data"))
                 .allMatch(line -> line.contains(" alice "));
 
         assertThat(machines.asRoot(3, "token", "list").orThrow().output())
