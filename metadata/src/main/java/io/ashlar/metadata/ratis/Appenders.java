@@ -13,7 +13,6 @@ import org.apache.ratis.server.leader.LogAppender;
 final class Appenders {
     private final Set<LogAppender> running = ConcurrentHashMap.newKeySet();
     private final LeadConfirmations lead = new LeadConfirmations(running);
-    private volatile boolean hasRestarted;
 
     /** Adds this to a server's parameters, which hand it to the factory. */
     Parameters addTo(Parameters parameters) {
@@ -41,19 +40,6 @@ final class Appenders {
     /** The appenders whose threads are running. */
     List<LogAppender> running() {
         return running.stream().filter(LogAppender::isRunning).toList();
-    }
-
-    void onRestart() {
-        hasRestarted = true;
-    }
-
-    /** Whether Ratis has replaced a failed appender since {@link #forgetRestarts}. */
-    boolean hasRestarted() {
-        return hasRestarted;
-    }
-
-    void forgetRestarts() {
-        hasRestarted = false;
     }
 
     /** The leadership check that precedes every read. */

@@ -10,7 +10,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Works around defects of a Ratis 3.3 leader that last until its term ends (ADR 1).
@@ -19,12 +18,11 @@ import org.apache.ratis.server.raftlog.RaftLog;
  *   <li>A member that joined as a listener stays marked as bootstrapping, even after it is given a
  *       vote. While it is down every other join fails, and any failed join stops the appenders of
  *       all members so marked. This class clears the mark.
- *   <li>An appender that has stopped is never replaced, so its follower gets no entries.
- *   <li>An appender that has failed is replaced, but the commit index is still computed from its
- *       predecessor's match index.
+ *   <li>An appender that has stopped is never replaced, so its follower gets no entries. The leader
+ *       then steps down, since a new term starts all appenders.
  * </ul>
  *
- * <p>A new term repairs the last two, so the leader steps down. Used by the watchdog's thread.
+ * <p>Used by the watchdog's thread.
  */
 final class LeaderRepair {
     /** Consecutive checks that must find a defect; a configuration change briefly resembles one. */
@@ -35,7 +33,6 @@ final class LeaderRepair {
 
     private final RaftServer.Division division;
     private final Appenders appenders;
-    private long committed = RaftLog.INVALID_LOG_INDEX;
     private int failedChecks;
 
     LeaderRepair(RaftServer.Division division, Appenders appenders) {
@@ -62,9 +59,7 @@ final class LeaderRepair {
                             .map(RaftPeer::getId)
                             .collect(Collectors.toSet());
             endBootstrapping(members);
-            defect = missingAppenders(members).or(this::stuckCommit);
-        } else {
-            appenders.forgetRestarts();
+            defect = missingAppenders(members);
         }
         failedChecks = defect.isPresent() ? failedChecks + 1 : 0;
         return defect.filter(_ -> failedChecks % CHECKS_TO_STEP_DOWN == 0);
@@ -92,14 +87,5 @@ final class LeaderRepair {
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("it no longer replicates to " + missing);
-    }
-
-    private Optional<String> stuckCommit() {
-        RaftLog log = division.getRaftLog();
-        long before = committed;
-        committed = log.getLastCommittedIndex();
-        return appenders.hasRestarted() && committed == before && log.getFlushIndex() > committed
-                ? Optional.of("it commits nothing since an appender was restarted")
-                : Optional.empty();
     }
 }

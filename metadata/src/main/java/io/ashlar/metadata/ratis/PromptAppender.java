@@ -44,7 +44,7 @@ final class PromptAppender extends GrpcLogAppender {
             LeaderState leaderState,
             FollowerInfo follower,
             Appenders appenders) {
-        super(server, new ListenedTo(leaderState, appenders), follower);
+        super(server, new ListenedTo(leaderState, appenders.lead()), follower);
         this.appenders = appenders;
     }
 
@@ -64,16 +64,15 @@ final class PromptAppender extends GrpcLogAppender {
      * Wraps the leader's state, and also passes every reply to the pending leadership
      * confirmations.
      */
-    private record ListenedTo(LeaderState state, Appenders appenders) implements LeaderState {
+    private record ListenedTo(LeaderState state, LeadConfirmations lead) implements LeaderState {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
-            appenders.lead().onReply(appender, reply);
+            lead.onReply(appender, reply);
             state.onAppendEntriesReply(appender, reply);
         }
 
         @Override
         public void restart(LogAppender appender) {
-            appenders.onRestart();
             state.restart(appender);
         }
 

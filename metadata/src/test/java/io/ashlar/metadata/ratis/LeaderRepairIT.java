@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replication goes on after the leader's appenders have stopped or failed. */
+/** Replication goes on after one of the leader's appenders has stopped. */
 @Tag("cluster")
 class LeaderRepairIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -86,14 +86,6 @@ class LeaderRepairIT {
     @Test
     void theOnlyVoterReplacesAStoppedAppender() {
         start(1).getFirst().stopAsync().join();
-        assertAllApplyAnEntry();
-    }
-
-    @Test
-    void aLeaderCommitsAgainAfterItsAppendersWereRestarted() {
-        List<LogAppender> appenders = start(3);
-        assertThat(appenders).hasSize(2);
-        appenders.forEach(appender -> appender.getLeaderState().restart(appender));
         assertAllApplyAnEntry();
     }
 }
