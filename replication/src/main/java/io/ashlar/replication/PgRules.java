@@ -94,7 +94,7 @@ public record PgRules(Set<Rule> off) {
         FLATTEN_NEWEST,
         /** A request is executed only in the primary term that it was sent to. */
         REQUEST_LEAD,
-        /** A repair is a log entry like any write. */
+        /** A repair is ordered with the writes to its range, like any log entry. */
         REPAIR_ENTRY,
         /** Primaries reject a lower access epoch. */
         ACCESS_EPOCH,

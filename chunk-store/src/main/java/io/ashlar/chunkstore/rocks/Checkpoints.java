@@ -196,6 +196,6 @@ final class Checkpoints {
         } finally {
             lock.unlock();
         }
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
     }
 }

@@ -61,7 +61,7 @@ public final class DeviceDirectory {
             PrivateDirectory.restrict(directory);
             DeviceId device = new DeviceId(randomUuid(random));
             new RocksStore(config, directory.resolve(DATABASE), true, Optional.empty()).close();
-            DeviceIdentity.forceDirectory(directory.resolve(DATABASE));
+            Directories.fsync(directory.resolve(DATABASE));
             makeBlocks(config, device);
             // Written last, so that a directory with an identity is complete.
             new DeviceIdentity(
@@ -69,7 +69,7 @@ public final class DeviceDirectory {
                     .write(directory);
             Path parent = directory.toAbsolutePath().getParent();
             if (parent != null) {
-                DeviceIdentity.forceDirectory(parent);
+                Directories.fsync(parent);
             }
             return device;
         } catch (IOException e) {
@@ -94,7 +94,7 @@ public final class DeviceDirectory {
                     WalCheck.tag(device),
                     (int) (config.journalBytes() / PayloadStore.BLOCK_BYTES));
         }
-        DeviceIdentity.forceDirectory(config.directory());
+        Directories.fsync(config.directory());
     }
 
     /**
@@ -128,8 +128,8 @@ public final class DeviceDirectory {
                             StandardCopyOption.ATOMIC_MOVE);
                 }
             }
-            DeviceIdentity.forceDirectory(aside);
-            DeviceIdentity.forceDirectory(directory);
+            Directories.fsync(aside);
+            Directories.fsync(directory);
             return Optional.of(aside);
         } catch (IOException e) {
             throw new DeviceException(

@@ -183,13 +183,6 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
             out.force(true);
         }
         Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        forceDirectory(directory);
-    }
-
-    /** Makes the directory's entries durable. */
-    static void forceDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Directories.fsync(directory);
     }
 }

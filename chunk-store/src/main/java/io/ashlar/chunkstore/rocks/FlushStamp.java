@@ -76,7 +76,7 @@ final class FlushStamp {
             write(out, 0);
         }
         Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        DeviceIdentity.forceDirectory(directory);
+        Directories.fsync(directory);
     }
 
     private static long read(Path path) throws IOException {

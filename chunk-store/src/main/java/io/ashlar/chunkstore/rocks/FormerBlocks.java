@@ -301,6 +301,6 @@ final class FormerBlocks {
         } finally {
             lock.unlock();
         }
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
     }
 }

@@ -147,6 +147,6 @@ final class IndexBacklog {
         } finally {
             lock.unlock();
         }
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
     }
 }

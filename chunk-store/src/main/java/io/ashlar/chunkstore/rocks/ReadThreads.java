@@ -125,27 +125,10 @@ final class ReadThreads {
     /** Completes the submitted reads, and stops the threads. */
     void close() {
         queue.closeReads();
-        threads.forEach(ReadThreads::joinUninterruptibly);
+        threads.forEach(Threads::joinUninterruptibly);
     }
 
     boolean isOneOfThem(Thread thread) {
         return threads.contains(thread);
-    }
-
-    /**
-     * Waits for a thread despite interrupts, since native memory must not be freed while it runs.
-     */
-    static void joinUninterruptibly(Thread thread) {
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

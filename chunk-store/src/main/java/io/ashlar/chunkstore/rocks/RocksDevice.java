@@ -199,34 +199,19 @@ public final class RocksDevice implements ChunkDevice {
                         config.memtableBytes(),
                         failure);
         this.syncThread = new SyncThread("sync-" + directory.getFileName(), payloads, failure);
+        ChunkWriter chunkWriter = new ChunkWriter(payloads, index, packed, sizes, places);
+        WriteAdmission admission =
+                new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
+        WriteThread writer =
+                new WriteThread(
+                        queue,
+                        new WriteThread.Storage(store, payloads, chunkWriter, gate, syncThread),
+                        new WriteThread.Index(index, backlog, records, covers, sizes, checkpoints),
+                        new WriteThread.Space(admission, gauge, roomMaker, dropped),
+                        failure,
+                        !isReadsFirst);
         this.writeThread =
-                Thread.ofPlatform()
-                        .name("write-" + directory.getFileName())
-                        .start(
-                                new WriteThread(
-                                        queue,
-                                        store,
-                                        payloads,
-                                        index,
-                                        backlog,
-                                        new ChunkWriter(payloads, index, packed, sizes, places),
-                                        records,
-                                        covers,
-                                        sizes,
-                                        new WriteAdmission(
-                                                payloads,
-                                                gauge,
-                                                checkpoints,
-                                                compressedPools,
-                                                withGap),
-                                        gauge,
-                                        roomMaker,
-                                        dropped,
-                                        checkpoints,
-                                        failure,
-                                        gate,
-                                        syncThread,
-                                        !isReadsFirst));
+                Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
         this.former =
                 identity.mayHaveFormerBlocks()
                         ? new FormerBlocks(
@@ -373,7 +358,7 @@ public final class RocksDevice implements ChunkDevice {
             }
         }
         Files.deleteIfExists(directory.resolve(DeviceDirectory.PAGES));
-        DeviceIdentity.forceDirectory(directory);
+        Directories.fsync(directory);
     }
 
     private static RocksDevice openStore(
@@ -673,7 +658,7 @@ public final class RocksDevice implements ChunkDevice {
             former.close();
         }
         queue.closeWrites();
-        ReadThreads.joinUninterruptibly(writeThread);
+        Threads.joinUninterruptibly(writeThread);
         readThreads.close();
         backlog.close();
         checkpoints.close();

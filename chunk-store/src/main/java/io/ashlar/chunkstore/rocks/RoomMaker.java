@@ -258,7 +258,7 @@ final class RoomMaker {
         options.setCanceled(true);
         moving.setCanceled(true);
         store.cancelBackgroundWork();
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
         options.close();
         moving.close();
     }

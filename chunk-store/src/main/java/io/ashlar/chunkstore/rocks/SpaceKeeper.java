@@ -150,6 +150,6 @@ final class SpaceKeeper {
     void close() {
         closed.countDown();
         dropped.close();
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
     }
 }

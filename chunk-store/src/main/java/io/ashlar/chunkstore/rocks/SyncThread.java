@@ -139,6 +139,6 @@ final class SyncThread {
         } finally {
             lock.unlock();
         }
-        ReadThreads.joinUninterruptibly(thread);
+        Threads.joinUninterruptibly(thread);
     }
 }

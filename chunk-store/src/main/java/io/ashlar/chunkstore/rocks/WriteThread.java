@@ -56,46 +56,58 @@ final class WriteThread implements Runnable {
     /** Whether the current commit's fsync is left to the {@link SyncThread}. */
     private boolean isSyncDeferred;
 
+    /** The components that a commit writes to. */
+    record Storage(
+            RocksStore store,
+            PayloadStore payloads,
+            ChunkWriter chunks,
+            IndexGate gate,
+            SyncThread syncThread) {}
+
+    /** The index and the other metadata that a commit updates. */
+    record Index(
+            BlockIndex blocks,
+            IndexBacklog backlog,
+            GroupRecords records,
+            Covers covers,
+            PoolSizes sizes,
+            Checkpoints checkpoints) {}
+
+    /** The components that account for space and reclaim it. */
+    record Space(
+            WriteAdmission admission,
+            SpaceGauge gauge,
+            RoomMaker roomMaker,
+            DroppedGroups dropped) {}
+
     /**
      * @param overlaps whether a commit may begin before the last one's fsync has ended
      */
     WriteThread(
             DeviceQueue queue,
-            RocksStore store,
-            PayloadStore payloads,
-            BlockIndex index,
-            IndexBacklog backlog,
-            ChunkWriter chunks,
-            GroupRecords records,
-            Covers covers,
-            PoolSizes sizes,
-            WriteAdmission admission,
-            SpaceGauge gauge,
-            RoomMaker roomMaker,
-            DroppedGroups dropped,
-            Checkpoints checkpoints,
+            Storage storage,
+            Index index,
+            Space space,
             Failure failure,
-            IndexGate gate,
-            SyncThread syncThread,
             boolean overlaps) {
-        this.syncThread = syncThread;
-        this.overlaps = overlaps;
         this.queue = queue;
-        this.store = store;
-        this.payloads = payloads;
-        this.index = index;
-        this.backlog = backlog;
-        this.chunks = chunks;
-        this.records = records;
-        this.covers = covers;
-        this.sizes = sizes;
-        this.admission = admission;
-        this.gauge = gauge;
-        this.roomMaker = roomMaker;
-        this.dropped = dropped;
-        this.checkpoints = checkpoints;
+        this.store = storage.store();
+        this.payloads = storage.payloads();
+        this.chunks = storage.chunks();
+        this.gate = storage.gate();
+        this.syncThread = storage.syncThread();
+        this.index = index.blocks();
+        this.backlog = index.backlog();
+        this.records = index.records();
+        this.covers = index.covers();
+        this.sizes = index.sizes();
+        this.checkpoints = index.checkpoints();
+        this.admission = space.admission();
+        this.gauge = space.gauge();
+        this.roomMaker = space.roomMaker();
+        this.dropped = space.dropped();
         this.failure = failure;
-        this.gate = gate;
+        this.overlaps = overlaps;
     }
 
     @Override

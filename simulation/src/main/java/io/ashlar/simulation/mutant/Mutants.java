@@ -222,7 +222,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.REPAIR_ENTRY,
-                            "a damaged block is replaced beside the log",
+                            "a repair does not exclude writes to its range",
                             Scenario.BIT_ROT,
                             400),
                     Mutant.of(
@@ -256,7 +256,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.COPY_IN_ORDER,
-                            "copies are taken before the writes that they are sent after",
+                            "catch-up copies do not exclude writes to their range",
                             Scenario.ANYTHING,
                             100),
                     Mutant.of(
@@ -647,7 +647,7 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             SessionRules.Rule.TASK_TAG,
-                            "data goes to whatever task wants some",
+                            "Data-Out is accepted without checking its transfer tag and offset",
                             Scenario.IMPATIENT_ISCSI,
                             50),
                     Mutant.of(

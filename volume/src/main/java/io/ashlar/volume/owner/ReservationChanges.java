@@ -70,14 +70,17 @@ final class ReservationChanges {
 
     /** Submits a host's change. */
     void submit(OwnedPart part, ReservationChange change) {
-        if (context.rules().has(Rule.RESERVATION_SHOWN)) {
-            queue.add(
-                    new Queued(
-                            change, (before, verdict) -> onShown(part, change, before, verdict)));
-            next();
-        } else {
-            queue.add(new Queued(change, (_, _) -> {}));
-            next();
+        boolean waits = context.rules().has(Rule.RESERVATION_SHOWN);
+        queue.add(
+                new Queued(
+                        change,
+                        (before, verdict) -> {
+                            if (waits) {
+                                onShown(part, change, before, verdict);
+                            }
+                        }));
+        next();
+        if (!waits) {
             issuer.decide(part, part.done(Payload.EMPTY, new int[0]));
         }
     }

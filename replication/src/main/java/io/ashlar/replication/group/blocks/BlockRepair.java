@@ -83,7 +83,7 @@ public final class BlockRepair {
         this.group = group;
         this.environment = environment;
         this.replica = replica;
-        this.gate = gate;
+        this.gate = environment.rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeGate();
     }
 
     /**
@@ -116,18 +116,6 @@ public final class BlockRepair {
 
     /** Replaces corrupt blocks with another member's. Passes false if no member has them intact. */
     public void repair(BlockRange range, Consumer<Boolean> done) {
-        if (!environment.rules().has(Rule.REPAIR_ENTRY)) {
-            readOwn(
-                    range,
-                    blocks -> {
-                        if (blocks == null) {
-                            done.accept(false);
-                        } else {
-                            replica.copy(range, blocks, done);
-                        }
-                    });
-            return;
-        }
         gate.acquire(
                 range,
                 () ->

@@ -245,15 +245,11 @@ public final class Follower {
         }
         progressNanos = environment.clock().nanos();
         following = new Following(from, start.leadEpoch(), start.learnId(), start.nextSequence());
-        LearnState state =
-                environment.rules().has(Rule.KEEP_DIRTY)
-                        ? new LearnState(
-                                start.full() ? 0 : start.match(), start.full(), start.dirty())
-                        : null;
-        if (state == null) {
-            replica.endLearning(replica.log(), Long.MAX_VALUE, 0, _ -> {});
+        long match = start.full() ? 0 : start.match();
+        if (environment.rules().has(Rule.KEEP_DIRTY)) {
+            replica.beginLearning(match, new LearnState(match, start.full(), start.dirty()));
         } else {
-            replica.beginLearning(start.full() ? 0 : start.match(), state);
+            replica.endLearning(replica.log(), Long.MAX_VALUE, 0, _ -> {});
         }
         if (start.full()) {
             sendInventory(following, Optional.empty());

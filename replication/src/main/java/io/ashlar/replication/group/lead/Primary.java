@@ -188,8 +188,7 @@ public final class Primary implements Lead {
             marks = CompareMarks.of(replica.log());
         }
         if (!environment.rules().has(Rule.RECONCILE_FIRST)) {
-            firstSequence = replica.lastSequence() + 1;
-            nextSequence = firstSequence;
+            startAfter(replica.lastSequence());
             state = State.SERVING;
         }
         for (Members.Fellow member : members.all()) {
@@ -372,8 +371,7 @@ public final class Primary implements Lead {
         if (!environment.rules().has(Rule.RECONCILE_ENTRIES)) {
             named.clear();
         }
-        firstSequence = top + 1;
-        nextSequence = firstSequence;
+        startAfter(top);
         for (Members.Fellow member : members.all()) {
             member.durable = top;
             member.promise = null;
@@ -392,6 +390,11 @@ public final class Primary implements Lead {
             end = Math.min(range.end(), (first / RECONCILE_BLOCKS + 1) * RECONCILE_BLOCKS);
             pieces.add(new BlockRange(range.chunk(), first, end - first));
         }
+    }
+
+    private void startAfter(long sequence) {
+        firstSequence = sequence + 1;
+        nextSequence = firstSequence;
     }
 
     void serveIfReconciled() {
@@ -538,11 +541,8 @@ public final class Primary implements Lead {
                 marks.of(range),
                 !environment.rules().has(Rule.FLUSH_FORCES),
                 null,
-                _ ->
-                        reply.accept(
-                                PgReply
-                                        .DONE)); // also succeeds if the group is not accepting
-                                                 // writes
+                _ -> reply.accept(PgReply.DONE)); // also succeeds if the group is not accepting
+        // writes
     }
 
     /**

@@ -88,7 +88,7 @@ public final class CatchUp {
         this.environment = environment;
         this.replica = replica;
         this.shard = shard;
-        this.gate = gate;
+        this.gate = environment.rules().has(Rule.COPY_IN_ORDER) ? gate : new RangeGate();
         this.mending = mending;
         this.charges = new CopyCharges(environment, group, primary);
     }
@@ -325,16 +325,7 @@ public final class CatchUp {
             }
             learner.copies.removeFirst();
             learner.reading++;
-            if (environment.rules().has(Rule.COPY_IN_ORDER)) {
-                gate.acquire(range, () -> readCopy(learner, range));
-            } else {
-                mending.readOwn(
-                        range,
-                        blocks ->
-                                shard.schedule(
-                                        environment.settings().resendNanos(),
-                                        () -> sendCopy(learner, range, blocks)));
-            }
+            gate.acquire(range, () -> readCopy(learner, range));
         }
         if (learner.comparison != null) {
             learner.comparison.goOn();
