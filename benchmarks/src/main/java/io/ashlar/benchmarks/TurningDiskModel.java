@@ -85,7 +85,7 @@ final class TurningDiskModel {
         TurningDiskModel model =
                 new TurningDiskModel(
                         writeHeldNanosMax == 0
-                                ? RequestQueue.asTheyCome()
+                                ? RequestQueue.fifo()
                                 : RequestQueue.readsFirst(readHeldNanosMax, writeHeldNanosMax));
         for (Load load : loads) {
             for (int i = 0; i < load.depth; i++) {

@@ -128,14 +128,14 @@ public record Blocks(Payload data, int[] checksums) {
      * Marks the data as verified against its checksums, so that this process does not verify it
      * again.
      */
-    public Blocks compared() {
+    public Blocks verified() {
         PieceSums known = new PieceSums(data.offset(), data.length(), 0, checksums);
         return new Blocks(data.with(known), checksums);
     }
 
     /**
      * Returns the index of the first block that does not match its checksum, or -1. Data that is
-     * marked by {@link #compared} is not verified again.
+     * marked by {@link #verified} is not verified again.
      */
     public int firstMismatch() {
         for (int i = 0; i < checksums.length; i++) {

@@ -2,8 +2,8 @@ package io.ashlar.chunkstore;
 
 import io.ashlar.chunkstore.rocks.DeviceDirectory;
 import io.ashlar.chunkstore.rocks.DeviceIdentity;
-import io.ashlar.chunkstore.rocks.NoSpace;
 import io.ashlar.chunkstore.rocks.RocksDevice;
+import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
 import java.nio.file.Path;

@@ -79,6 +79,7 @@ class ModuleBoundariesTest {
     @Test
     void packagesOfAModuleFormNoCycle() {
         slices().matching("io.ashlar.metadata.(*)..").should().beFreeOfCycles().check(ours);
+        slices().matching("io.ashlar.chunkstore.rocks.(*)..").should().beFreeOfCycles().check(ours);
         slices().matching("io.ashlar.iscsi.scsi.(*)..").should().beFreeOfCycles().check(ours);
         slices().matching("io.ashlar.replication.group.(*)..")
                 .should()
@@ -96,7 +97,7 @@ class ModuleBoundariesTest {
             privateTo("io.ashlar." + module, "io.ashlar." + module + ".*..").check(ours);
         }
         for (String inner : new String[] {"ratis", "replica", "submission", "wire"}) {
-            privateTo("io.ashlar.metadata", "io.ashlar.metadata." + inner).check(ours);
+            privateTo("io.ashlar.metadata", "io.ashlar.metadata." + inner + "..").check(ours);
         }
     }
 

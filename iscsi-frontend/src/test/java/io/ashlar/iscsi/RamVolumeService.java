@@ -32,7 +32,7 @@ import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.PathState;
 import io.ashlar.volume.Portal;
 import io.ashlar.volume.Reset;
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeTotals;
@@ -292,8 +292,8 @@ public final class RamVolumeService implements VolumeService {
             }
 
             @Override
-            public Room room(VolumeId volume) {
-                return all.room(volume);
+            public SpaceEstimate space(VolumeId volume) {
+                return all.space(volume);
             }
 
             @Override
@@ -353,8 +353,8 @@ public final class RamVolumeService implements VolumeService {
     }
 
     @Override
-    public Room room(VolumeId volume) {
-        return new Room(1L << 40, 75, 15);
+    public SpaceEstimate space(VolumeId volume) {
+        return new SpaceEstimate(1L << 40, 75, 15);
     }
 
     @Override
@@ -524,7 +524,7 @@ public final class RamVolumeService implements VolumeService {
             case IoRequest.TakeCopyPoint(_, var ranges) ->
                     ranges.stream().anyMatch(r -> isOutside(volume, r.offset(), r.bytes()))
                             ? new IoResult.Failed(IoError.OUT_OF_RANGE)
-                            : new IoResult.Kept(volume.keep());
+                            : new IoResult.CopyPointTaken(volume.keep());
             case IoRequest.WriteCopy(_, long offset, int length, var source, var ranges) -> {
                 IoError error = refusal(volume, offset, length);
                 if (error != null) {
@@ -533,7 +533,7 @@ public final class RamVolumeService implements VolumeService {
                 Volume from = find(source.volume());
                 byte[] data = from == null ? null : from.readKept(source.number(), ranges, length);
                 if (data == null) {
-                    yield new IoResult.Failed(IoError.COPY_POINT_OVER);
+                    yield new IoResult.Failed(IoError.COPY_POINT_EXPIRED);
                 }
                 changes.incrementAndGet();
                 volume.write(offset, Payload.of(data));
@@ -779,7 +779,7 @@ public final class RamVolumeService implements VolumeService {
                     case INVALID_RELEASE -> new IoResult.Failed(IoError.INVALID_RELEASE);
                     case INVALID -> new IoResult.Failed(IoError.INVALID_RESERVATION);
                     case NOT_RESERVED -> new IoResult.Failed(IoError.NOT_RESERVED);
-                    case NO_ROOM -> new IoResult.Failed(IoError.NO_REGISTRATION_ROOM);
+                    case NO_ROOM -> new IoResult.Failed(IoError.TOO_MANY_REGISTRATIONS);
                 };
             }
         }

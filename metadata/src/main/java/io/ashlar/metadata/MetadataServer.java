@@ -56,7 +56,7 @@ public final class MetadataServer implements AutoCloseable {
     private volatile @Nullable Submissions listening;
 
     /** The nodes whose addresses the engine knows. */
-    private volatile @Nullable SortedMap<NodeId, NodeRecord> told;
+    private volatile @Nullable SortedMap<NodeId, NodeRecord> knownNodes;
 
     /**
      * Starts the server. The state is that of the newest snapshot at first; a {@link
@@ -104,7 +104,7 @@ public final class MetadataServer implements AutoCloseable {
         barriers =
                 new ReadBarriers(engine::readBarrier, () -> watchers.state().index(), this::later);
         listening = submissions;
-        tellAddresses();
+        updateAddresses();
     }
 
     /** Called by the engine's threads, also before the constructor has returned. */
@@ -125,13 +125,13 @@ public final class MetadataServer implements AutoCloseable {
      * address must be in a snapshot: after all nodes restart, the log is replayed only once they
      * have reached each other.
      */
-    private void tellAddresses() {
+    private void updateAddresses() {
         SortedMap<NodeId, NodeRecord> nodes = watchers.state().nodes();
-        SortedMap<NodeId, NodeRecord> former = told;
+        SortedMap<NodeId, NodeRecord> former = knownNodes;
         if (nodes == former) {
             return;
         }
-        told = nodes;
+        knownNodes = nodes;
         TreeMap<NodeId, String> addresses = new TreeMap<>();
         boolean hasMoved = false;
         for (NodeRecord node : nodes.values()) {
@@ -227,7 +227,7 @@ public final class MetadataServer implements AutoCloseable {
             Submissions mine = listening;
             if (mine != null) {
                 mine.onApplied(done);
-                tellAddresses();
+                updateAddresses();
             }
         }
 
@@ -250,7 +250,7 @@ public final class MetadataServer implements AutoCloseable {
             Submissions mine = listening;
             if (mine != null) {
                 mine.onLoaded(replica::outcomeOf);
-                tellAddresses();
+                updateAddresses();
             }
         }
     }

@@ -9,8 +9,8 @@ import io.ashlar.nvme.transport.NvmeServer;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
+import io.ashlar.volume.transport.ConnectionSlots;
 import io.ashlar.volume.transport.FrontEndServer;
-import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -76,8 +76,8 @@ public final class NvmeTarget implements AutoCloseable {
                         controllers,
                         budget,
                         Nonces.system());
-        Places places = places(config.connectionsMax());
-        Places halfOpen = places(Math.max(1, config.connectionsMax() / 2));
+        ConnectionSlots places = places(config.connectionsMax());
+        ConnectionSlots halfOpen = places(Math.max(1, config.connectionsMax() / 2));
         FrontEndServer queues =
                 NvmeServer.start(loops, config.portals(), target, false, places, halfOpen);
         try {
@@ -91,8 +91,8 @@ public final class NvmeTarget implements AutoCloseable {
         }
     }
 
-    private static Places places(int max) {
-        return new Places(max, Math.max(1, max * 3 / 4));
+    private static ConnectionSlots places(int max) {
+        return new ConnectionSlots(max, Math.max(1, max * 3 / 4));
     }
 
     /** Where queues are served; a port is the real one if 0 was configured. */

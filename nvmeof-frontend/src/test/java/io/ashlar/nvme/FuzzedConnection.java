@@ -226,7 +226,7 @@ final class FuzzedConnection implements Effects {
     }
 
     @Override
-    public void look() {
+    public void readNow() {
         deliver(Unpooled.EMPTY_BUFFER);
     }
 

@@ -25,7 +25,7 @@ import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.PathState;
 import io.ashlar.volume.Portal;
 import io.ashlar.volume.Reset;
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeTotals;
@@ -115,8 +115,8 @@ final class MemoryVolumes implements VolumeService {
     }
 
     @Override
-    public Room room(VolumeId volume) {
-        return new Room(1L << 40, 75, 15);
+    public SpaceEstimate space(VolumeId volume) {
+        return new SpaceEstimate(1L << 40, 75, 15);
     }
 
     @Override

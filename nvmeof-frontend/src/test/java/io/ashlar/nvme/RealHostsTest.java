@@ -161,7 +161,7 @@ class RealHostsTest {
                 nextSuccess(queue);
             }
         }
-        others.giveBack(64 * MIB);
+        others.release(64 * MIB);
     }
 
     @Test

@@ -18,9 +18,9 @@ public sealed interface PgReply {
      * A {@link PgRequest.Fence} is installed.
      *
      * @param primary the process that confirms it
-     * @param leadEpoch the group's epoch at which that process became primary
+     * @param primaryEpoch the group's epoch at which that process became primary
      */
-    record Installed(ProcessId primary, long leadEpoch) implements PgReply {}
+    record Installed(ProcessId primary, long primaryEpoch) implements PgReply {}
 
     /** Rejected, because the primary has seen a higher access epoch. This attempt had no effect. */
     record Fenced(long accessEpoch) implements PgReply {}

@@ -42,7 +42,7 @@ public final class ReplicationCounters {
     public final LongAdder copiedBytes = new LongAdder();
 
     /** Times that catch-up waited for the rate limit or for the learner. */
-    public final LongAdder heldBack = new LongAdder();
+    public final LongAdder throttled = new LongAdder();
 
     /** Catch-ups that this node started as primary, including restarts. */
     public final LongAdder learners = new LongAdder();
@@ -51,5 +51,5 @@ public final class ReplicationCounters {
     public final LongAdder dropped = new LongAdder();
 
     /** Times that this node became primary of a group. */
-    public final LongAdder leads = new LongAdder();
+    public final LongAdder primaryTerms = new LongAdder();
 }

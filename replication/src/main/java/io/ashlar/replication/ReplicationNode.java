@@ -19,11 +19,11 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.client.GroupClients;
 import io.ashlar.replication.group.PlacementGroup;
-import io.ashlar.replication.group.lead.RequestOrigin;
+import io.ashlar.replication.group.primary.RequestOrigin;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
-import io.ashlar.replication.group.shared.HandOvers.Leave;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.group.shared.LearnShare;
 import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
@@ -66,7 +66,7 @@ public final class ReplicationNode implements BlockGroups {
     private static final int STATUS_TICKS = 10;
 
     /** Ticks between two checks of an idle group. */
-    private static final int REST_TICKS = 20;
+    private static final int IDLE_TICKS = 20;
 
     private static final class Slot {
         final PlacementGroup group;
@@ -91,7 +91,7 @@ public final class ReplicationNode implements BlockGroups {
      * @param of the configurations from which this was computed
      * @param others their processes
      */
-    private record Company(Object of, Set<ProcessId> others, long viewIndex) {}
+    private record MemberPeers(Object of, Set<ProcessId> others, long viewIndex) {}
 
     private final GroupEnvironment environment;
 
@@ -112,10 +112,10 @@ public final class ReplicationNode implements BlockGroups {
      * The devices that had data of each group when they were opened, whether or not this node is
      * still in the group.
      */
-    private final Map<PgId, List<ChunkDevice>> held = new ConcurrentHashMap<>();
+    private final Map<PgId, List<ChunkDevice>> storedGroups = new ConcurrentHashMap<>();
 
     /** The device of each group, recorded when it is chosen, before the group is loaded. */
-    private final Map<PgId, ChunkDevice> places = new ConcurrentHashMap<>();
+    private final Map<PgId, ChunkDevice> placements = new ConcurrentHashMap<>();
 
     private final List<TreeMap<PgId, Slot>> byShard = new ArrayList<>();
 
@@ -126,7 +126,7 @@ public final class ReplicationNode implements BlockGroups {
     private final Executor loader;
 
     /** Each element is confined to its shard. */
-    private final Company[] companies;
+    private final MemberPeers[] memberPeers;
 
     private final List<Runnable> watches = new ArrayList<>();
     private volatile @Nullable ConfigIndex newestConfig;
@@ -154,7 +154,7 @@ public final class ReplicationNode implements BlockGroups {
             Shard livenessShard,
             Executor loader,
             Consumer<String> fatal) {
-        devices.forEach(this::take);
+        devices.forEach(this::register);
         this.loader = loader;
         this.shards = List.copyOf(shards);
         this.livenessShard = livenessShard;
@@ -182,20 +182,20 @@ public final class ReplicationNode implements BlockGroups {
                         fatal);
         this.views = new ControlState[shards.size()];
         Arrays.fill(views, metadata.state());
-        this.companies = new Company[shards.size()];
+        this.memberPeers = new MemberPeers[shards.size()];
         for (int i = 0; i < shards.size(); i++) {
             byShard.add(new TreeMap<>());
             loading.add(new TreeMap<>());
-            companies[i] = new Company(this, Set.of(), 0);
+            memberPeers[i] = new MemberPeers(this, Set.of(), 0);
         }
         transport.register(Lane.DATA, new GroupFamily());
         transport.register(Lane.DATA, new RequestFamily());
         transport.register(Lane.LIVENESS, new LeaseFamily());
     }
 
-    private void take(ChunkDevice device) {
+    private void register(ChunkDevice device) {
         for (PgId pg : device.groups()) {
-            held.computeIfAbsent(pg, _ -> new CopyOnWriteArrayList<>()).add(device);
+            storedGroups.computeIfAbsent(pg, _ -> new CopyOnWriteArrayList<>()).add(device);
         }
         devices.add(device);
     }
@@ -213,7 +213,7 @@ public final class ReplicationNode implements BlockGroups {
             shard.schedule(environment.settings().tickNanos(), () -> onTick(number, 1));
         }
         watches.addAll(clients.watch(environment.metadata()));
-        livenessShard.execute(this::sendBeacons);
+        livenessShard.execute(this::sendHeartbeats);
     }
 
     /** Stops timers and watches, without waiting for requests in flight. */
@@ -260,13 +260,13 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /** Whether a process has answered a heartbeat within twice the grace period. */
-    public boolean hears(ProcessId process) {
-        return hears(process, 2 * environment.settings().graceNanos());
+    public boolean isReachable(ProcessId process) {
+        return isReachable(process, 2 * environment.settings().graceNanos());
     }
 
     /** The same within a given time. */
-    public boolean hears(ProcessId process, long withinNanos) {
-        return process.equals(environment.self()) || !leases.isSilent(process, withinNanos);
+    public boolean isReachable(ProcessId process, long withinNanos) {
+        return process.equals(environment.self()) || !leases.isUnresponsive(process, withinNanos);
     }
 
     /** The broken links known to this node. */
@@ -275,9 +275,9 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /** Advances the graceful shutdown. The view shows how far other nodes have taken over. */
-    public void leave(Leave next) {
+    public void leave(ShutdownStage next) {
         environment.handOvers().leave(next);
-        livenessShard.execute(this::sendBeacon);
+        livenessShard.execute(this::sendHeartbeat);
     }
 
     /** Whether a process has announced its graceful shutdown. */
@@ -288,8 +288,8 @@ public final class ReplicationNode implements BlockGroups {
     /**
      * Whether this process reaches too few voters to make failure decisions, or to count as alive.
      */
-    public boolean isDeaf() {
-        return environment.isDeaf();
+    public boolean isIsolated() {
+        return environment.isIsolated();
     }
 
     /**
@@ -302,7 +302,7 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /** Whether hosts' requests are queueing, so that background work should yield. */
-    public boolean hostsWait() {
+    public boolean areHostsWaiting() {
         return environment.copies().yields();
     }
 
@@ -312,9 +312,9 @@ public final class ReplicationNode implements BlockGroups {
         if (request instanceof PgRequest.Read read
                 && slot != null
                 && slot.status.role() == GroupStatus.Role.BACKUP) {
-            NearRead near = new NearRead(read, clients, shard, done);
-            slot.shard.execute(() -> slot.group.readNear(read, near::onAnswer));
-            return near;
+            LocalRead localRead = new LocalRead(read, clients, shard, done);
+            slot.shard.execute(() -> slot.group.readLocally(read, localRead::onAnswer));
+            return localRead;
         }
         return clients.submit(request, shard, done);
     }
@@ -332,16 +332,16 @@ public final class ReplicationNode implements BlockGroups {
                             state.settings().copyBytesPerSecondMax());
             environment.ciphers().retain(state.volumes().keySet());
         }
-        boolean mayPlace = showsRegistration(state);
+        boolean mayPlace = includesRegistration(state);
         for (PgConfig config : state.placementGroups().values()) {
             if (mayPlace
                     && shardNumber(config.id()) == number
                     && !mine.containsKey(config.id())
-                    && isOurs(config)) {
+                    && isLocal(config)) {
                 place(number, config.id(), ownMember(config), state, 0);
             }
         }
-        for (PgId pg : held.keySet()) {
+        for (PgId pg : storedGroups.keySet()) {
             if (state.isPoolDeleted(pg.pool())
                     && mayPlace
                     && shardNumber(pg) == number
@@ -355,12 +355,12 @@ public final class ReplicationNode implements BlockGroups {
         for (Slot slot : mine.values()) {
             slot.group.onView(state);
         }
-        companies[number] = company(companies[number], state);
+        memberPeers[number] = memberPeersOf(memberPeers[number], state);
     }
 
-    private Company company(Company former, ControlState state) {
+    private MemberPeers memberPeersOf(MemberPeers former, ControlState state) {
         if (former.of == state.placementGroups()) {
-            return new Company(former.of, former.others, state.index());
+            return new MemberPeers(former.of, former.others, state.index());
         }
         Set<ProcessId> others = new HashSet<>();
         for (PgConfig config : state.placementGroups().values()) {
@@ -369,7 +369,7 @@ public final class ReplicationNode implements BlockGroups {
             }
         }
         others.remove(environment.self());
-        return new Company(state.placementGroups(), others, state.index());
+        return new MemberPeers(state.placementGroups(), others, state.index());
     }
 
     /**
@@ -377,7 +377,7 @@ public final class ReplicationNode implements BlockGroups {
      * a previous process of this node, and names the right devices. An older view may still place
      * the group on another device.
      */
-    private boolean showsRegistration(ControlState state) {
+    private boolean includesRegistration(ControlState state) {
         NodeRecord node = state.nodes().get(environment.self().node());
         return !environment.rules().has(Rule.PLACE_REGISTERED)
                 || (node != null && node.incarnation() == environment.self().incarnation());
@@ -401,7 +401,7 @@ public final class ReplicationNode implements BlockGroups {
         ChunkDevice device = chooseDevice(pg, member).orElse(null);
         if (device != null) {
             loading.get(number).put(pg, device);
-            places.put(pg, device);
+            placements.put(pg, device);
             loader.execute(() -> load(number, pg, device, state, promised));
         }
     }
@@ -454,7 +454,7 @@ public final class ReplicationNode implements BlockGroups {
         NodeRecord node = state.nodes().get(environment.self().node());
         if (!slot.group.hasLostItsDevice()
                 || config == null
-                || !isOurs(config)
+                || !isLocal(config)
                 || ownMember(config) != null
                 || node == null
                 || node.devices().contains(slot.device.id())) {
@@ -465,7 +465,7 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Adds a device at run time. */
     public void addDevice(ChunkDevice device) {
-        take(device);
+        register(device);
         for (int i = 0; i < shards.size(); i++) {
             int number = i;
             shards.get(i).execute(() -> onView(number, environment.metadata().state()));
@@ -476,11 +476,11 @@ public final class ReplicationNode implements BlockGroups {
         return Math.floorMod(pg.index() + pg.pool(), shards.size());
     }
 
-    private boolean isOurs(PgConfig config) {
+    private boolean isLocal(PgConfig config) {
         NodeId self = environment.self().node();
         return config.members().containsKey(self)
                 || config.targets().contains(self)
-                || held.containsKey(config.id());
+                || storedGroups.containsKey(config.id());
     }
 
     /**
@@ -496,7 +496,7 @@ public final class ReplicationNode implements BlockGroups {
             }
         }
         for (ChunkDevice device : working) {
-            if (held.getOrDefault(pg, List.of()).contains(device)) {
+            if (storedGroups.getOrDefault(pg, List.of()).contains(device)) {
                 return Optional.of(device);
             }
         }
@@ -505,7 +505,7 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Groups per byte of capacity, if the device gets one more. */
     private double fullnessWithOneMore(ChunkDevice device) {
-        long groups = places.values().stream().filter(place -> place == device).count();
+        long groups = placements.values().stream().filter(place -> place == device).count();
         return (groups + 1.0) / Math.max(1, device.space().sizeBytes());
     }
 
@@ -514,12 +514,12 @@ public final class ReplicationNode implements BlockGroups {
             return;
         }
         environment.copies().onTick(environment.clock().nanos());
-        boolean mayRest =
-                count % REST_TICKS != 0
-                        && !environment.handOvers().isAt(Leave.ANNOUNCED)
-                        && isAllWell(companies[number]);
+        boolean maySkipIdle =
+                count % IDLE_TICKS != 0
+                        && !environment.handOvers().isAt(ShutdownStage.ANNOUNCED)
+                        && isHealthy(memberPeers[number]);
         for (Slot slot : byShard.get(number).values()) {
-            if (!mayRest || !slot.group.isAtRest()) {
+            if (!maySkipIdle || !slot.group.isIdle()) {
                 slot.group.onTick();
             }
             if (count % STATUS_TICKS == 0) {
@@ -535,22 +535,22 @@ public final class ReplicationNode implements BlockGroups {
     }
 
     /** Whether no device has failed, and all other members have answered recent heartbeats. */
-    private boolean isAllWell(Company company) {
+    private boolean isHealthy(MemberPeers memberPeersOf) {
         for (ChunkDevice device : devices) {
             if (device.failure().isPresent()) {
                 return false;
             }
         }
-        return leases.areFresh(company.others, company.viewIndex);
+        return leases.areFresh(memberPeersOf.others, memberPeersOf.viewIndex);
     }
 
     private void forgetDeletedGroups(TreeMap<PgId, Slot> mine) {
         mine.values()
                 .removeIf(slot -> {
-                    boolean isOver = slot.group.isOver();
+                    boolean isOver = slot.group.isDeleted();
                     if (isOver) {
-                        held.remove(slot.group.id());
-                        places.remove(slot.group.id());
+                        storedGroups.remove(slot.group.id());
+                        placements.remove(slot.group.id());
                         slots.remove(slot.group.id());
                     }
                     return isOver;
@@ -559,26 +559,26 @@ public final class ReplicationNode implements BlockGroups {
 
     // ---- leases
 
-    private void sendBeacons() {
+    private void sendHeartbeats() {
         if (stopped) {
             return;
         }
-        sendBeacon();
-        livenessShard.schedule(environment.settings().beaconNanos(), this::sendBeacons);
+        sendHeartbeat();
+        livenessShard.schedule(environment.settings().heartbeatNanos(), this::sendHeartbeats);
     }
 
-    private void sendBeacon() {
+    private void sendHeartbeat() {
         Set<NodeId> nodes = environment.metadata().state().nodes().keySet();
-        LeaseMessage.Beacon beacon =
-                new LeaseMessage.Beacon(
+        LeaseMessage.Heartbeat heartbeat =
+                new LeaseMessage.Heartbeat(
                         environment.clock().nanos(),
-                        environment.isDeaf(),
-                        environment.handOvers().isAt(Leave.ANNOUNCED),
-                        environment.handOvers().isAt(Leave.WANTS_OUT),
-                        links.look(nodes));
+                        environment.isIsolated(),
+                        environment.handOvers().isAt(ShutdownStage.ANNOUNCED),
+                        environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS),
+                        links.update(nodes));
         for (NodeId node : nodes) {
             if (!node.equals(environment.self().node())) {
-                environment.transport().send(Lane.LIVENESS, node, beacon);
+                environment.transport().send(Lane.LIVENESS, node, heartbeat);
             }
         }
     }
@@ -629,15 +629,15 @@ public final class ReplicationNode implements BlockGroups {
         @Override
         public void receive(ProcessId from, PeerMessage message) {
             switch ((LeaseMessage) message) {
-                case LeaseMessage.Beacon beacon -> {
-                    links.onBeacon(from.node(), beacon.unheard());
-                    leases.onBeacon(from, beacon, newestConfigIndex(), ownFreePercent())
+                case LeaseMessage.Heartbeat heartbeat -> {
+                    links.onHeartbeat(from.node(), heartbeat.unreachable());
+                    leases.onHeartbeat(from, heartbeat, newestConfigIndex(), ownFreePercent())
                             .ifPresent(answer ->
                                     environment
                                             .transport()
                                             .send(Lane.LIVENESS, from.node(), answer));
                 }
-                case LeaseMessage.BeaconAnswer answer -> leases.onAnswer(from, answer);
+                case LeaseMessage.HeartbeatReply answer -> leases.onAnswer(from, answer);
             }
         }
 
@@ -747,7 +747,7 @@ public final class ReplicationNode implements BlockGroups {
                 RequestOrigin origin = new RequestOrigin(from, request.requestId());
                 slot.shard.execute(() ->
                         slot.group.onRequest(
-                                request.leadEpoch(), request.request(), origin, answer));
+                                request.primaryEpoch(), request.request(), origin, answer));
             }
         }
 

@@ -5,7 +5,7 @@ import io.ashlar.common.Check;
 /**
  * Timeouts and limits of the placement-group protocol. Times are in nanoseconds.
  *
- * @param beaconNanos the heartbeat interval
+ * @param heartbeatNanos the heartbeat interval
  * @param leaseNanos how long an acknowledged heartbeat lets a primary serve reads, from when it was
  *     sent
  * @param graceNanos how long a backup waits after its last heartbeat reply before it requests a
@@ -19,13 +19,13 @@ import io.ashlar.common.Check;
  * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
  * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups;
  *     each source may always send one message
- * @param calmNanos how long a backup must have been responsive before it is made primary by a
+ * @param stableNanos how long a backup must have been responsive before it is made primary by a
  *     hand-over
  * @param handOversMax the limit of concurrent hand-overs per process
  * @param reconcileBytes the memory budget of all reconciling groups of a process
  */
 public record ReplicationSettings(
-        long beaconNanos,
+        long heartbeatNanos,
         long leaseNanos,
         long graceNanos,
         long tickNanos,
@@ -35,7 +35,7 @@ public record ReplicationSettings(
         int copyBytes,
         int copyBytesInFlight,
         long learnBytesInFlight,
-        long calmNanos,
+        long stableNanos,
         int handOversMax,
         long reconcileBytes) {
     private static final long MILLI = 1_000_000L;
@@ -47,14 +47,17 @@ public record ReplicationSettings(
                 graceNanos,
                 leaseNanos);
         Check.argument(
-                leaseNanos > 2 * beaconNanos, "lease %s, heartbeat %s", leaseNanos, beaconNanos);
+                leaseNanos > 2 * heartbeatNanos,
+                "lease %s, heartbeat %s",
+                leaseNanos,
+                heartbeatNanos);
     }
 
     /**
      * The duration of a backup's read lease: half a lease, so that a primary whose own lease is a
      * few heartbeats old can still grant one.
      */
-    public long loanNanos() {
+    public long readLeaseNanos() {
         return leaseNanos / 2;
     }
 
@@ -76,7 +79,7 @@ public record ReplicationSettings(
 
     public ReplicationSettings withLimits(int entries, int pieceBytes, int pieceBytesInFlight) {
         return new ReplicationSettings(
-                beaconNanos,
+                heartbeatNanos,
                 leaseNanos,
                 graceNanos,
                 tickNanos,
@@ -86,14 +89,14 @@ public record ReplicationSettings(
                 pieceBytes,
                 pieceBytesInFlight,
                 learnBytesInFlight,
-                calmNanos,
+                stableNanos,
                 handOversMax,
                 reconcileBytes);
     }
 
-    public ReplicationSettings withCalm(long nanos) {
+    public ReplicationSettings withStableNanos(long nanos) {
         return new ReplicationSettings(
-                beaconNanos,
+                heartbeatNanos,
                 leaseNanos,
                 graceNanos,
                 tickNanos,
@@ -110,7 +113,7 @@ public record ReplicationSettings(
 
     public ReplicationSettings withReconcileBytes(long bytes) {
         return new ReplicationSettings(
-                beaconNanos,
+                heartbeatNanos,
                 leaseNanos,
                 graceNanos,
                 tickNanos,
@@ -120,14 +123,14 @@ public record ReplicationSettings(
                 copyBytes,
                 copyBytesInFlight,
                 learnBytesInFlight,
-                calmNanos,
+                stableNanos,
                 handOversMax,
                 bytes);
     }
 
     public ReplicationSettings withLearning(long bytesInFlight) {
         return new ReplicationSettings(
-                beaconNanos,
+                heartbeatNanos,
                 leaseNanos,
                 graceNanos,
                 tickNanos,
@@ -137,7 +140,7 @@ public record ReplicationSettings(
                 copyBytes,
                 copyBytesInFlight,
                 bytesInFlight,
-                calmNanos,
+                stableNanos,
                 handOversMax,
                 reconcileBytes);
     }

@@ -31,7 +31,7 @@ public record ScrubStatus(
         long damaged,
         long repaired,
         long inconsistent,
-        List<Place> unrecoverable,
+        List<BlockLocation> unrecoverable,
         String problem) {
     /** The limit of unrecoverable blocks recorded per group. */
     public static final int PLACES_MAX = 64;
@@ -43,5 +43,5 @@ public record ScrubStatus(
         RUNNING
     }
 
-    public record Place(ChunkId chunk, int block) {}
+    public record BlockLocation(ChunkId chunk, int block) {}
 }

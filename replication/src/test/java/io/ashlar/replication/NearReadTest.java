@@ -38,8 +38,8 @@ class NearReadTest {
     private final List<PgReply> replies = new ArrayList<>();
     private int cancelled;
 
-    private NearRead read() {
-        return new NearRead(
+    private LocalRead read() {
+        return new LocalRead(
                 READ,
                 (request, shard, done) -> {
                     assertThat(request).isEqualTo(READ);
@@ -70,13 +70,13 @@ class NearReadTest {
     /** An owner that has given a read up never hears of it again. */
     @Test
     void whatWasGivenUpIsNeverAnswered() {
-        NearRead early = read();
+        LocalRead early = read();
         early.cancel();
         early.onAnswer(Optional.of(PgReply.DONE));
         early.onAnswer(Optional.empty());
         assertThat(primaries).isEmpty();
 
-        NearRead late = read();
+        LocalRead late = read();
         late.onAnswer(Optional.empty());
         late.cancel();
         assertThat(cancelled).isEqualTo(1);

@@ -50,7 +50,7 @@ final class Convergence {
                 }
             }
         }
-        if (!PoolMoves.underWay(newest).isEmpty() || hasDeletedGroups(newest)) {
+        if (!PoolMoves.inProgress(newest).isEmpty() || hasDeletedGroups(newest)) {
             return false;
         }
         for (SimNode node : cluster.simNodes()) {

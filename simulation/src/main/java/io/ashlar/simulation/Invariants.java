@@ -139,7 +139,7 @@ final class Invariants implements SimDisk.Observer {
         boolean effective =
                 config != null
                         && config.primary().equals(disk.node())
-                        && append.entry().epoch() >= config.leadEpoch();
+                        && append.entry().epoch() >= config.primaryEpoch();
         Payload data = append.blocks().data();
         ByteBuffer bytes = ByteBuffer.wrap(data.array(), data.offset(), data.length());
         for (int at = 0; at < data.length(); at += Region.SECTOR_BYTES) {

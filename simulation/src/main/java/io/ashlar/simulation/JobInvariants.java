@@ -30,7 +30,7 @@ final class JobInvariants {
             if (job.done() < 0 || job.done() > job.total()) {
                 throw new Violation("jobs", "more is done than there was: " + job);
             }
-            if (job.kind().goesByGroup()
+            if (job.kind().isPerGroup()
                     && job.isOpen()
                     && job.done() + job.left().size() != job.total()) {
                 throw new Violation("jobs", "groups done and left are not all: " + job);
@@ -57,7 +57,7 @@ final class JobInvariants {
         if (!before.isOpen() || job.isOpen()) {
             return;
         }
-        if (job.kind().goesByGroup() && job.state() == State.DONE && !before.left().isEmpty()) {
+        if (job.kind().isPerGroup() && job.state() == State.DONE && !before.left().isEmpty()) {
             throw new Violation("jobs", "a job ended before its groups were: " + before);
         }
         if (job.kind() instanceof JobKind.Drain(var id) && job.state() == State.CANCELLED) {

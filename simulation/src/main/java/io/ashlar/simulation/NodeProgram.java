@@ -78,7 +78,7 @@ public interface NodeProgram {
 
         /** The broken links that it knows of. */
         default Links links() {
-            return Links.WHOLE;
+            return Links.INTACT;
         }
 
         /** Whether it is the source of a catch-up. */

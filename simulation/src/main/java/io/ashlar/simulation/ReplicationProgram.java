@@ -75,7 +75,7 @@ public final class ReplicationProgram implements NodeProgram {
                         random.pick(List.of(16, 64, shipped.logEntriesMax())),
                         random.pick(List.of(8 * 1024, shipped.copyBytes())),
                         random.pick(List.of(16 * 1024, shipped.copyBytesInFlight())))
-                .withCalm(random.pick(List.of(100_000_000L, shipped.calmNanos())))
+                .withStableNanos(random.pick(List.of(100_000_000L, shipped.stableNanos())))
                 .withLearning(random.pick(List.of(16L << 10, shipped.learnBytesInFlight())));
     }
 
@@ -147,7 +147,7 @@ public final class ReplicationProgram implements NodeProgram {
                                     () -> process.clock().nanos() / SimWorld.MILLI,
                                     shard,
                                     metadata,
-                                    node::hears,
+                                    node::isReachable,
                                     node::links,
                                     ControlLoop.byForce(metadata, shard),
                                     LOOP_TICK,
@@ -168,14 +168,14 @@ public final class ReplicationProgram implements NodeProgram {
 
             @Override
             public Optional<DeviceId> readsNear(PgId pg) {
-                return node.group(pg).filter(PlacementGroup::readsNear).isPresent()
+                return node.group(pg).filter(PlacementGroup::servesLocalReads).isPresent()
                         ? node.deviceOf(pg).map(ChunkDevice::id)
                         : Optional.empty();
             }
 
             @Override
             public boolean isDeaf() {
-                return node.isDeaf();
+                return node.isIsolated();
             }
 
             @Override

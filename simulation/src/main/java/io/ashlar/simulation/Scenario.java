@@ -502,7 +502,7 @@ public enum Scenario {
     }
 
     private static ReplicationSettings restless(ReplicationSettings drawn) {
-        return drawn.withCalm(100 * SimWorld.MILLI);
+        return drawn.withStableNanos(100 * SimWorld.MILLI);
     }
 
     private static Options hectic(Options drawn, FaultKind first, FaultKind... others) {

@@ -380,7 +380,7 @@ public final class SimulatedCluster
                 continue;
             }
             PgConfig former = formerConfigs.put(config.id(), config);
-            if (config.epoch() == config.leadEpoch()) {
+            if (config.epoch() == config.primaryEpoch()) {
                 faults.onNewPrimary(config.primary());
                 if (former != null && config.members().containsKey(former.primary())) {
                     faults.onHandOver(former.primary());
@@ -841,7 +841,7 @@ public final class SimulatedCluster
         long leads = 0;
         for (PgConfig config : log.newest().placementGroups().values()) {
             reconfigurations += config.epoch() - 1;
-            leads += config.leadEpoch() > 1 ? 1 : 0;
+            leads += config.primaryEpoch() > 1 ? 1 : 0;
         }
         long takeovers = 0;
         for (VolumeRecord record : log.newest().volumes().values()) {

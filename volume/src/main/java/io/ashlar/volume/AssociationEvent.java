@@ -24,10 +24,10 @@ public sealed interface AssociationEvent {
     record CapacityChanged(VolumeId volume) implements AssociationEvent {}
 
     /** Free space is below the warning threshold: unit attention 38h/07h. */
-    record RoomScarce() implements AssociationEvent {}
+    record SpaceLow() implements AssociationEvent {}
 
     /** The total capacity has changed: unit attention 2Ah/01h. */
-    record RoomChanged() implements AssociationEvent {}
+    record TotalCapacityChanged() implements AssociationEvent {}
 
     /** Explicit ALUA was enabled or disabled for the volume: unit attention 3Fh/03h. */
     record OwnerChoiceChanged(VolumeId volume) implements AssociationEvent {}

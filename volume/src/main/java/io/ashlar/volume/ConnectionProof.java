@@ -23,9 +23,9 @@ public sealed interface ConnectionProof {
      *
      * @param canPing whether the host answers pings at present. If not, its retry of a refused
      *     write serves as the round trip
-     * @param look reads the socket immediately and calls {@link HostConnection#received} even if it
-     *     was empty, which proves that later bytes arrived later
+     * @param readNow reads the socket immediately and calls {@link HostConnection#received} even if
+     *     it was empty, which proves that later bytes arrived later
      */
-    record OutOfBand(BooleanSupplier canPing, Consumer<Runnable> ping, Runnable look)
+    record OutOfBand(BooleanSupplier canPing, Consumer<Runnable> ping, Runnable readNow)
             implements ConnectionProof {}
 }

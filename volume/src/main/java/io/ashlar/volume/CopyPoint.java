@@ -11,9 +11,9 @@ import io.ashlar.common.VolumeId;
  * @param number unique within the volume
  * @param bytes the volume's size at that time
  * @param key a random secret with which front ends authenticate the tokens that they give to hosts
- * @param isOver whether it has expired and can no longer be read
+ * @param isExpired whether it has expired and can no longer be read
  */
-public record CopyPoint(VolumeId volume, long number, long bytes, Secret key, boolean isOver) {
+public record CopyPoint(VolumeId volume, long number, long bytes, Secret key, boolean isExpired) {
     /** The minimum lifetime, from the response to {@link IoRequest.TakeCopyPoint}. */
     public static final int LIFETIME_SECONDS = 300;
 }

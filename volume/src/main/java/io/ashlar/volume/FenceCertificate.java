@@ -37,10 +37,10 @@ public sealed interface FenceCertificate {
      *
      * @param group its index in the pool
      * @param primary the process that confirmed
-     * @param leadEpoch the epoch in which that primary's term began
+     * @param primaryEpoch the epoch in which that primary's term began
      * @param nanos when the owner received the confirmation
      */
-    record Confirmation(int group, ProcessId primary, long leadEpoch, long nanos) {}
+    record Confirmation(int group, ProcessId primary, long primaryEpoch, long nanos) {}
 
     /**
      * The times of each step. If the previous owner handed nothing over, its times equal the new

@@ -23,13 +23,13 @@ public enum IoError {
     /** There is no reservation to move. */
     NOT_RESERVED,
     /** Too many registrations. */
-    NO_REGISTRATION_ROOM,
+    TOO_MANY_REGISTRATIONS,
     /**
      * Too many copy points were created recently. The host can fall back to reading and writing.
      */
-    NO_COPY_ROOM,
+    TOO_MANY_COPY_POINTS,
     /** The copy's source has expired. */
-    COPY_POINT_OVER,
+    COPY_POINT_EXPIRED,
     /**
      * The command has a stale access epoch, session epoch, ticket or path. This attempt had no
      * effect, or its outcome is unknown; the initiator decides whether to retry. It is never

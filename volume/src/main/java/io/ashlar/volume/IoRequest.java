@@ -56,8 +56,8 @@ public sealed interface IoRequest {
             implements IoRequest {}
 
     /**
-     * Creates a copy point for these ranges, and returns {@link IoResult.Kept}. Like a read, it
-     * includes all previously acknowledged writes.
+     * Creates a copy point for these ranges, and returns {@link IoResult.CopyPointTaken}. Like a
+     * read, it includes all previously acknowledged writes.
      *
      * @param ranges between 1 and {@link #RANGES_MAX}
      */

@@ -15,7 +15,7 @@ public sealed interface IoResult {
     record Miscompared(int offset) implements IoResult {}
 
     /** The outcome of a {@link IoRequest.TakeCopyPoint}. */
-    record Kept(CopyPoint point) implements IoResult {}
+    record CopyPointTaken(CopyPoint point) implements IoResult {}
 
     /** Failure, or an unknown outcome: see {@link IoError}. */
     record Failed(IoError error) implements IoResult {}

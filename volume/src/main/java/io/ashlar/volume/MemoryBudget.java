@@ -60,7 +60,7 @@ public final class MemoryBudget {
             return used.get() > bytesMax;
         }
 
-        public void giveBack(long bytes) {
+        public void release(long bytes) {
             held -= bytes;
             used.addAndGet(-bytes);
         }

@@ -34,17 +34,17 @@ record VolumeLoop(
     void onView(ControlState view) {
         owner.onView(view);
         ingress.onView(view);
-        look(view);
+        checkChanges(view);
     }
 
     void onTimer() {
         owner.onTimer();
         ingress.onTimer();
-        look(metadata.state());
+        checkChanges(metadata.state());
     }
 
-    private void look(ControlState view) {
-        changes.look(view, liveness.alive(), metadata.isInTouch());
+    private void checkChanges(ControlState view) {
+        changes.check(view, liveness.alive(), metadata.isInTouch());
     }
 
     void onMessage(ProcessId from, PeerMessage message) {

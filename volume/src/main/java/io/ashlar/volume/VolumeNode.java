@@ -42,7 +42,7 @@ import io.ashlar.volume.paths.ChangeWatch;
 import io.ashlar.volume.paths.Liveness;
 import io.ashlar.volume.paths.OwnershipSupervisor;
 import io.ashlar.volume.paths.Paths;
-import io.ashlar.volume.paths.RoomWatch;
+import io.ashlar.volume.paths.SpaceWatch;
 import io.ashlar.volume.wire.PoolDemand;
 import io.ashlar.volume.wire.Post;
 import io.ashlar.volume.wire.Ticket;
@@ -92,7 +92,7 @@ public final class VolumeNode {
     private final PeerTransport transport;
     private final MetadataClient metadata;
     private final Supplier<ClusterKeys> keys;
-    private final BooleanSupplier isDeaf;
+    private final BooleanSupplier isIsolated;
     private final IntSupplier freePercent;
     private final VolumeSettings settings;
     private final IssuedTicks ticks;
@@ -100,7 +100,7 @@ public final class VolumeNode {
     private final PoolShares shares;
     private final Ingresses ingresses;
     private final Liveness liveness;
-    private final RoomWatch room;
+    private final SpaceWatch spaceWatch;
     private final OwnershipSupervisor supervisor;
     private final VolumeService service = new Service();
     private final VolumeMoves moves = new Moves();
@@ -123,10 +123,10 @@ public final class VolumeNode {
      * @param transport not started yet
      * @param groups access to the groups of the whole cluster
      * @param keys the cluster keys, which encrypt host secrets and copy point keys
-     * @param isDeaf whether this node is isolated, and so must neither detect failures nor count as
-     *     live
+     * @param isIsolated whether this node is isolated, and so must neither detect failures nor
+     *     count as live
      * @param links the broken links between nodes
-     * @param freePercent see {@link Room#freePercent}
+     * @param freePercent see {@link SpaceEstimate#freePercent}
      */
     public VolumeNode(
             ProcessId self,
@@ -138,7 +138,7 @@ public final class VolumeNode {
             BlockGroups groups,
             MetadataClient metadata,
             Supplier<ClusterKeys> keys,
-            BooleanSupplier isDeaf,
+            BooleanSupplier isIsolated,
             Supplier<Links> links,
             IntSupplier freePercent,
             VolumeSettings settings) {
@@ -152,7 +152,7 @@ public final class VolumeNode {
                 groups,
                 metadata,
                 keys,
-                isDeaf,
+                isIsolated,
                 links,
                 freePercent,
                 settings,
@@ -174,7 +174,7 @@ public final class VolumeNode {
             BlockGroups groups,
             MetadataClient metadata,
             Supplier<ClusterKeys> keys,
-            BooleanSupplier isDeaf,
+            BooleanSupplier isIsolated,
             Supplier<Links> links,
             IntSupplier freePercent,
             VolumeSettings settings,
@@ -187,8 +187,8 @@ public final class VolumeNode {
         this.transport = transport;
         this.metadata = metadata;
         this.keys = keys;
-        this.isDeaf = () -> isDeaf.getAsBoolean() && rules.has(Rule.DEAF_IS_SILENT);
-        Supplier<Links> known = () -> rules.has(Rule.LINKED_OWNERS) ? links.get() : Links.WHOLE;
+        this.isIsolated = () -> isIsolated.getAsBoolean() && rules.has(Rule.DEAF_IS_SILENT);
+        Supplier<Links> known = () -> rules.has(Rule.LINKED_OWNERS) ? links.get() : Links.INTACT;
         this.freePercent = freePercent;
         this.settings = settings;
         long ageMaxNanos = settings.ageMax().toNanos();
@@ -238,10 +238,10 @@ public final class VolumeNode {
                             metadata));
         }
         this.ingresses = new Ingresses(loops.stream().map(VolumeLoop::ingress).toList());
-        this.room = new RoomWatch(loops.getFirst().ingress(), settings.roomScarcePercent());
+        this.spaceWatch = new SpaceWatch(loops.getFirst().ingress(), settings.lowSpacePercent());
         this.supervisor =
                 new OwnershipSupervisor(
-                        clock, shard, metadata, this.isDeaf, known, liveness, settings);
+                        clock, shard, metadata, this.isIsolated, known, liveness, settings);
         this.tickNanos = clock.nanos();
         transport.register(Lane.DATA, new DataFamily());
         transport.register(Lane.LIVENESS, new LivenessFamily());
@@ -333,8 +333,8 @@ public final class VolumeNode {
         }
         Ticket ticket = new Ticket(ticks.current());
         ControlState view = metadata.state();
-        List<PoolDemand> demands = shares.look();
-        if (!isDeaf.getAsBoolean()) {
+        List<PoolDemand> demands = shares.update();
+        if (!isIsolated.getAsBoolean()) {
             sendToOthers(ticket, view);
             demands.forEach(demand -> sendToOthers(demand, view));
         }
@@ -345,7 +345,7 @@ public final class VolumeNode {
             loop.shard().execute(loop::onTimer);
         }
         supervisor.onTimer();
-        room.look(freePercent.getAsInt());
+        spaceWatch.check(freePercent.getAsInt());
     }
 
     private void sendToOthers(PeerMessage message, ControlState view) {
@@ -557,7 +557,7 @@ public final class VolumeNode {
         }
 
         @Override
-        public Room room(VolumeId volume) {
+        public SpaceEstimate space(VolumeId volume) {
             ControlState view = metadata.state();
             VolumeRecord found = view.volumes().get(volume);
             Pool pool = found == null ? null : view.pools().get(found.pool());
@@ -567,10 +567,10 @@ public final class VolumeNode {
                     bytes += device;
                 }
             }
-            return new Room(
+            return new SpaceEstimate(
                     pool == null ? 0 : bytes / pool.replicas(),
                     freePercent.getAsInt(),
-                    settings.roomScarcePercent());
+                    settings.lowSpacePercent());
         }
 
         @Override

@@ -26,7 +26,7 @@ public interface VolumeService {
     NodeId localNode();
 
     /** Returns the space available in a volume's pool. */
-    Room room(VolumeId volume);
+    SpaceEstimate space(VolumeId volume);
 
     /**
      * Returns the portals of all nodes that serve this protocol, including this one, ordered by

@@ -28,7 +28,7 @@ import java.util.function.IntSupplier;
  * @param waitingPartsMax maximum parts per connection that wait for a ping reply
  * @param hostsMax maximum hosts per volume that its owner tracks
  * @param installsMax maximum groups per volume that are fenced concurrently
- * @param roomScarcePercent hosts are warned when the fullest device has at most this share free
+ * @param lowSpacePercent hosts are warned when the fullest device has at most this share free
  * @param moves the settings for planned moves
  */
 public record VolumeSettings(
@@ -51,7 +51,7 @@ public record VolumeSettings(
         int waitingPartsMax,
         int hostsMax,
         int installsMax,
-        int roomScarcePercent,
+        int lowSpacePercent,
         MoveSettings moves) {
     private static final long MIB = 1024 * 1024;
 
@@ -130,7 +130,7 @@ public record VolumeSettings(
                 waitingPartsMax,
                 hostsMax,
                 installsMax,
-                roomScarcePercent,
+                lowSpacePercent,
                 moves);
     }
 
@@ -155,11 +155,11 @@ public record VolumeSettings(
                 waitingPartsMax,
                 hostsMax,
                 installsMax,
-                roomScarcePercent,
+                lowSpacePercent,
                 moves);
     }
 
-    public VolumeSettings withRoomScarce(int percent) {
+    public VolumeSettings withLowSpacePercent(int percent) {
         return new VolumeSettings(
                 ticketInterval,
                 heartbeatInterval,

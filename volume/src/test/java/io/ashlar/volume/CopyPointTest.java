@@ -47,8 +47,8 @@ class CopyPointTest {
 
     private CopyPoint taken(VolumeId volume, long offset, long bytes) {
         Sent sent = front.await(take(volume, offset, bytes));
-        assertThat(sent.result).isInstanceOf(IoResult.Kept.class);
-        return ((IoResult.Kept) sent.result).point();
+        assertThat(sent.result).isInstanceOf(IoResult.CopyPointTaken.class);
+        return ((IoResult.CopyPointTaken) sent.result).point();
     }
 
     private void write(VolumeId volume, long offset, int bytes, int value) {
@@ -119,7 +119,7 @@ class CopyPointTest {
         }
         for (int i = 0; i < sent.size(); i++) {
             Sent each = front.await(sent.get(i));
-            CopyPoint point = ((IoResult.Kept) each.result).point();
+            CopyPoint point = ((IoResult.CopyPointTaken) each.result).point();
             assertThat(copy(point, 0, 0, 4096)).isEqualTo(IoResult.DONE);
             assertThat(written(0, 1)[0]).as("copy %s", i).isGreaterThanOrEqualTo((byte) (i + 1));
         }
@@ -143,8 +143,9 @@ class CopyPointTest {
         CopyPoint point = taken(one, 0, 4096);
         world.log.apply(new Command.EndCopyPoint(one, point.number(), false));
         world.run(100 * MILLI);
-        assertThat(copy(point, 0, 0, 4096)).isEqualTo(new IoResult.Failed(IoError.COPY_POINT_OVER));
-        assertThat(found(point.number())).singleElement().matches(CopyPoint::isOver);
+        assertThat(copy(point, 0, 0, 4096))
+                .isEqualTo(new IoResult.Failed(IoError.COPY_POINT_EXPIRED));
+        assertThat(found(point.number())).singleElement().matches(CopyPoint::isExpired);
         world.log.apply(new Command.EndCopyPoint(one, point.number(), true));
         assertThat(found(point.number())).isEmpty();
         assertThat(taken(one, 0, 4096).number()).isGreaterThan(point.number());

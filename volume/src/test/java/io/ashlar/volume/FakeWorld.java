@@ -265,7 +265,7 @@ final class FakeWorld {
                             metadata,
                             () -> keys,
                             () -> false,
-                            () -> Links.WHOLE,
+                            () -> Links.INTACT,
                             () -> world.freePercent,
                             world.settings,
                             world.rules);

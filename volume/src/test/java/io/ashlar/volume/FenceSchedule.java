@@ -176,7 +176,8 @@ final class FenceSchedule {
                 case IoResult.Done _ -> answer(() -> hosts[host].onDone(this, op));
                 case IoResult.Miscompared compared ->
                         throw new Violation(op.value + " was answered " + compared);
-                case IoResult.Kept kept -> throw new Violation(op.value + " was answered " + kept);
+                case IoResult.CopyPointTaken kept ->
+                        throw new Violation(op.value + " was answered " + kept);
                 case IoResult.Failed(IoError error) -> {
                     if (error == IoError.ABORTED) {
                         return; // the answer to the abort says it

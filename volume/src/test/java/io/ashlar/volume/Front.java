@@ -208,8 +208,8 @@ final class Front {
                     case AssociationEvent.PathsChanged(var volume) -> "paths " + volume;
                     case AssociationEvent.VolumesChanged() -> "volumes";
                     case AssociationEvent.CapacityChanged(var volume) -> "capacity " + volume;
-                    case AssociationEvent.RoomScarce() -> "room is scarce";
-                    case AssociationEvent.RoomChanged() -> "room";
+                    case AssociationEvent.SpaceLow() -> "room is scarce";
+                    case AssociationEvent.TotalCapacityChanged() -> "room";
                     case AssociationEvent.OwnerChoiceChanged(var volume) ->
                             "owner choice " + volume;
                     case AssociationEvent.ReservationsChanged(_, var kind) ->

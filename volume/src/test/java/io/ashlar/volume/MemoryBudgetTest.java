@@ -54,7 +54,7 @@ final class MemoryBudgetTest {
         assertThat(share.tryTake(MAX)).isTrue();
         assertThat(share.tryTake(1)).isFalse();
         assertThat(budget.share().tryTake(1)).isFalse();
-        share.giveBack(MAX);
+        share.release(MAX);
         assertThat(budget.used()).isZero();
     }
 }

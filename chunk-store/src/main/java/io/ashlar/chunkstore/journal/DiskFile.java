@@ -20,7 +20,7 @@ public final class DiskFile implements PageFile {
 
     private final Path path;
     private final FileChannel channel;
-    private final FileSpace room;
+    private final FileSpace space;
     private @Nullable ReadDescriptors readDescriptors;
 
     /** The O_DIRECT channel, or null if the file system does not support it. */
@@ -30,7 +30,7 @@ public final class DiskFile implements PageFile {
         this.path = path;
         channel = FileChannel.open(path, options);
         try {
-            room = new FileSpace(path);
+            space = new FileSpace(path);
             direct = openDirect(path, StandardOpenOption.WRITE);
         } catch (IOException | RuntimeException | Error e) {
             channel.close();
@@ -76,12 +76,12 @@ public final class DiskFile implements PageFile {
     @Override
     public void write(long page, ByteBuffer data) throws IOException {
         long at = page * PAGE_BYTES;
-        FileChannel passing = direct;
-        if (passing != null
+        FileChannel directChannel = direct;
+        if (directChannel != null
                 && data.remaining() >= DIRECT_BYTES_MIN
                 && data.isDirect()
                 && data.alignmentOffset(data.position(), PAGE_BYTES) == 0) {
-            at += writeDirect(passing, at, data);
+            at += writeDirect(directChannel, at, data);
         }
         while (data.hasRemaining()) {
             at += channel.write(data, at);
@@ -92,18 +92,19 @@ public final class DiskFile implements PageFile {
      * Writes as many whole pages as possible with direct I/O. The caller writes the rest through
      * the page cache.
      */
-    private int writeDirect(FileChannel passing, long at, ByteBuffer data) throws IOException {
+    private int writeDirect(FileChannel directChannel, long at, ByteBuffer data)
+            throws IOException {
         int begun = data.position();
         try {
             while (data.remaining() >= PAGE_BYTES && (data.position() - begun) % PAGE_BYTES == 0) {
-                passing.write(data, at + data.position() - begun);
+                directChannel.write(data, at + data.position() - begun);
             }
         } catch (IOException e) {
             if (!String.valueOf(e.getMessage()).contains("Invalid argument")) {
                 throw e;
             }
             direct = null; // the disk's sectors are larger than a page
-            passing.close();
+            directChannel.close();
         }
         return data.position() - begun;
     }
@@ -134,8 +135,8 @@ public final class DiskFile implements PageFile {
      * @param into page-aligned
      */
     public boolean readFromDisk(long page, ByteBuffer into) throws IOException {
-        try (FileChannel passing = openDirect(path, StandardOpenOption.READ)) {
-            return passing != null && passing.read(into, page * PAGE_BYTES) > 0;
+        try (FileChannel directChannel = openDirect(path, StandardOpenOption.READ)) {
+            return directChannel != null && directChannel.read(into, page * PAGE_BYTES) > 0;
         } catch (IOException e) {
             if (String.valueOf(e.getMessage()).contains("Invalid argument")) {
                 return false; // the disk's sectors are larger than a page
@@ -145,7 +146,7 @@ public final class DiskFile implements PageFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         channel.force(false);
     }
 
@@ -158,7 +159,7 @@ public final class DiskFile implements PageFile {
     public boolean extend(long first, int count) throws IOException {
         long at = first * PAGE_BYTES;
         long bytes = (long) count * PAGE_BYTES;
-        if (!room.take(at, bytes)) {
+        if (!space.allocate(at, bytes)) {
             return false;
         }
         if (channel.size() < at + bytes) { // the file system does not preallocate
@@ -169,12 +170,12 @@ public final class DiskFile implements PageFile {
 
     @Override
     public boolean release(long first, int count) throws IOException {
-        return room.give(first * PAGE_BYTES, (long) count * PAGE_BYTES);
+        return space.punchHole(first * PAGE_BYTES, (long) count * PAGE_BYTES);
     }
 
     @Override
     public boolean isAllocated(long first, int count) throws IOException {
-        return room.isAllocated(first * PAGE_BYTES, (long) count * PAGE_BYTES);
+        return space.isAllocated(first * PAGE_BYTES, (long) count * PAGE_BYTES);
     }
 
     @Override
@@ -183,10 +184,10 @@ public final class DiskFile implements PageFile {
             readDescriptors.close();
             readDescriptors = null;
         }
-        room.close();
-        FileChannel passing = direct;
-        if (passing != null) {
-            passing.close();
+        space.close();
+        FileChannel directChannel = direct;
+        if (directChannel != null) {
+            directChannel.close();
         }
         channel.close();
     }

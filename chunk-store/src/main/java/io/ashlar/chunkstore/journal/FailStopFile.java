@@ -24,14 +24,14 @@ final class FailStopFile implements PageFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         syncing.lock();
         try {
             if (failure != null) {
                 throw new IOException("an earlier fsync failed: " + failure.getMessage(), failure);
             }
             try {
-                file.force();
+                file.fsync();
             } catch (IOException e) {
                 failure = e;
                 throw e;

@@ -76,7 +76,7 @@ final class FileSpace implements AutoCloseable {
     /**
      * Preallocates a range, extending the file if necessary. Returns false if there is no space.
      */
-    boolean take(long at, long bytes) throws IOException {
+    boolean allocate(long at, long bytes) throws IOException {
         int error = call(0, at, bytes);
         return switch (error) {
             case 0, NOT_SUPPORTED, NO_SUCH_CALL -> true;
@@ -86,7 +86,7 @@ final class FileSpace implements AutoCloseable {
     }
 
     /** Punches a hole; false if the file system has no space for the metadata of that. */
-    boolean give(long at, long bytes) throws IOException {
+    boolean punchHole(long at, long bytes) throws IOException {
         int error = call(PUNCH_HOLE | KEEP_SIZE, at, bytes);
         return switch (error) {
             // Nothing is allocated beyond the largest file.

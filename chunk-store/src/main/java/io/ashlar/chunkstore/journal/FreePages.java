@@ -63,7 +63,7 @@ final class FreePages {
     }
 
     private final long firstPage;
-    private final BooleanSupplier isRoomPlentiful;
+    private final BooleanSupplier isSpacePlentiful;
     private final Growth growth;
     private Region[] regions = new Region[16];
     private int regionCount;
@@ -83,8 +83,8 @@ final class FreePages {
     /**
      * @param firstPage where the first region begins
      */
-    FreePages(long firstPage, Growth growth, BooleanSupplier isRoomPlentiful) {
-        this.isRoomPlentiful = isRoomPlentiful;
+    FreePages(long firstPage, Growth growth, BooleanSupplier isSpacePlentiful) {
+        this.isSpacePlentiful = isSpacePlentiful;
         this.firstPage = firstPage;
         this.growth = growth;
     }
@@ -198,7 +198,7 @@ final class FreePages {
      *
      * @return its first page, or -1
      */
-    long giveUpRegion(long keptPages) {
+    long releaseRegion(long keptPages) {
         int region = byFreePages.lastEmptyExcept(small.region);
         if (region == RegionsByFreePages.NONE || free - REGION_PAGES <= keptPages) {
             return -1;
@@ -228,7 +228,7 @@ final class FreePages {
 
     private int regionForSmall() throws IOException {
         int emptiest = byFreePages.emptiest();
-        if (!isRoomPlentiful.getAsBoolean()) {
+        if (!isSpacePlentiful.getAsBoolean()) {
             int partial = byFreePages.emptiestPartialExcept(large.region);
             return partial == RegionsByFreePages.NONE ? emptiest : partial;
         }
@@ -384,7 +384,7 @@ final class FreePages {
     }
 
     /** Frees a page. */
-    void give(long page) {
+    void release(long page) {
         int region = regionOf(page);
         int at = (int) ((page - firstPage) % REGION_PAGES);
         long[] taken = takenIn(regions[region]);
@@ -395,7 +395,7 @@ final class FreePages {
     }
 
     /** Frees several pages of one region. */
-    void give(PageSet.Part pages) {
+    void release(PageSet.Part pages) {
         int region = regionOf(firstPageOf(pages.region));
         long[] taken = takenIn(regions[region]);
         long notTaken = 0;

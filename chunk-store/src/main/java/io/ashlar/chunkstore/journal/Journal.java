@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 /**
  * A ring of records in a file, from which the index recovers its unflushed updates after a crash. A
  * checkpoint releases the records that the index has durably, for reuse. One thread appends; others
- * may call {@link #force} and {@link #release}.
+ * may call {@link #fsync} and {@link #release}.
  */
 final class Journal {
     /**
@@ -42,7 +42,7 @@ final class Journal {
     private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
     private int head;
     private long next;
-    private long forced;
+    private long fsynced;
 
     private Journal(PageFile file, Superblock superblock, Position end) {
         this.file = file;
@@ -52,7 +52,7 @@ final class Journal {
         this.superblock = superblock;
         this.head = end.page();
         this.next = end.sequence();
-        this.forced = end.sequence() - 1;
+        this.fsynced = end.sequence() - 1;
     }
 
     /**
@@ -86,7 +86,7 @@ final class Journal {
         Position end = recovery.end();
         recovery.replay(end, index);
         // Make whatever the previous process left in the page cache durable.
-        file.force();
+        file.fsync();
         return new Journal(file, superblock.nextRun(end.sequence()).write(file), end);
     }
 
@@ -154,35 +154,35 @@ final class Journal {
         record.put(batch);
         record.put(new byte[pageBytes - record.position()]).flip();
         JournalRecord.encodeHeader(
-                record, kind, tag, next, run, forced, written.size(), freed.size(), batch.length);
+                record, kind, tag, next, run, fsynced, written.size(), freed.size(), batch.length);
         file.write(Superblock.COUNT + (long) head, record);
         return next++;
     }
 
-    synchronized boolean isAllForced() {
-        return forced == next - 1;
+    synchronized boolean isAllFsynced() {
+        return fsynced == next - 1;
     }
 
     /** Syncs the file and leaves a {@link SyncMarker}; {@link #fits} keeps a page free for it. */
-    void force() throws IOException {
+    void fsync() throws IOException {
         long written = lastWritten();
-        file.force();
-        onForced(written);
+        file.fsync();
+        onFsynced(written);
     }
 
     private synchronized long lastWritten() {
         return next - 1;
     }
 
-    private synchronized void onForced(long sequence) throws IOException {
-        forced = Math.max(forced, sequence);
-        new SyncMarker(run, forced).encode(marker.clear(), tag);
+    private synchronized void onFsynced(long sequence) throws IOException {
+        fsynced = Math.max(fsynced, sequence);
+        new SyncMarker(run, fsynced).encode(marker.clear(), tag);
         file.write(Superblock.COUNT + (long) head, marker);
     }
 
     /** Returns the last fsynced record. */
-    synchronized long forced() {
-        return forced;
+    synchronized long fsynced() {
+        return fsynced;
     }
 
     /** Returns the position of the next record. */

@@ -30,7 +30,7 @@ record JournalRecord(
         int kind,
         long sequence,
         long run,
-        long forced,
+        long fsynced,
         int[] written,
         int[] freed,
         byte[] batch,
@@ -48,7 +48,7 @@ record JournalRecord(
             int kind,
             long sequence,
             long run,
-            long forced,
+            long fsynced,
             int written,
             int freed,
             int batch,
@@ -77,7 +77,7 @@ record JournalRecord(
             long tag,
             long sequence,
             long run,
-            long forced,
+            long fsynced,
             int written,
             int freed,
             int batch) {
@@ -87,7 +87,7 @@ record JournalRecord(
                 .putLong(8, tag)
                 .putLong(16, sequence)
                 .putLong(24, run)
-                .putLong(32, forced)
+                .putLong(32, fsynced)
                 .putInt(40, written)
                 .putInt(44, freed)
                 .putInt(48, batch)
@@ -139,7 +139,7 @@ record JournalRecord(
                 header.kind,
                 header.sequence,
                 header.run,
-                header.forced,
+                header.fsynced,
                 written,
                 freed,
                 batch,

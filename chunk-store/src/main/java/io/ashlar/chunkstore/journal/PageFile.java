@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A file of 4096-byte pages. Each page write is atomic, but writes reach the disk in any order
- * until {@link #force} returns. Thread-safe, provided that no two threads write the same page.
+ * until {@link #fsync} returns. Thread-safe, provided that no two threads write the same page.
  */
 public interface PageFile extends AutoCloseable {
     int PAGE_BYTES = Sizes.BLOCK_BYTES;
@@ -18,7 +18,7 @@ public interface PageFile extends AutoCloseable {
     void read(long page, ByteBuffer into) throws IOException;
 
     /** Fsyncs the file. */
-    void force() throws IOException;
+    void fsync() throws IOException;
 
     /** Returns the file's size in pages. */
     long pages() throws IOException;

@@ -378,7 +378,7 @@ final class PageMap {
         record.putInt(BODY_CRC_AT, Crc32c.of(record.array(), HEADER_BYTES, bytes));
         record.putInt(CRC_AT, Crc32c.of(record.array(), 0, CRC_AT));
         file.write(logAt(generation) + next, record.clear());
-        file.force();
+        file.fsync();
         accept(header);
     }
 
@@ -404,7 +404,7 @@ final class PageMap {
 
     /** Syncs the base, which now has this many pages, and starts the next generation. */
     private void beginGeneration(int pages) throws IOException {
-        file.force();
+        file.fsync();
         basePages = pages;
         generation++;
         number = 0;
@@ -434,7 +434,7 @@ final class PageMap {
         ByteBuffer zeros = ByteBuffer.allocate(PageFile.PAGE_BYTES);
         file.write(logAt(0), zeros.clear()); // invalidate the old records
         file.write(logAt(1), zeros.clear());
-        file.force();
+        file.fsync();
         int pages = (regions + REGIONS_PER_PAGE - 1) / REGIONS_PER_PAGE;
         for (int from = 0; from < pages; from += WINDOW_PAGES) {
             long[] words = new long[Math.min(WINDOW_PAGES, pages - from) * WORDS_PER_PAGE];

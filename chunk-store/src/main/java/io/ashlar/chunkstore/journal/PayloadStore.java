@@ -59,7 +59,7 @@ public final class PayloadStore implements AutoCloseable {
     private static final int DROPPED_REGIONS_MAX = 256;
 
     /** Checks whether the file may grow by a number of bytes. Thread-safe. */
-    public interface Room {
+    public interface SpaceCheck {
         boolean isFor(long bytes);
 
         /** Whether small writes may use up contiguous free space, too. */
@@ -117,7 +117,7 @@ public final class PayloadStore implements AutoCloseable {
     /** A mark that is not in the page map yet. */
     private volatile @Nullable Mark unreleased;
 
-    private final Readers readers = new Readers();
+    private final ReaderEpochs readers = new ReaderEpochs();
 
     private final ByteBuffer stage =
             ByteBuffer.allocateDirect(STAGE_BYTES + PageFile.PAGE_BYTES)
@@ -142,30 +142,31 @@ public final class PayloadStore implements AutoCloseable {
     private final Queue<Long> released = new ConcurrentLinkedQueue<>();
 
     /** Pages referenced by the index, including pending updates. */
-    private final AtomicLong named = new AtomicLong();
+    private final AtomicLong referenced = new AtomicLong();
 
     /** The number of payload pages that have disk space. */
     private volatile long pages;
 
-    private PayloadStore(PageFile file, PageFile mapFile, PageMap map, Journal journal, Room room)
+    private PayloadStore(
+            PageFile file, PageFile mapFile, PageMap map, Journal journal, SpaceCheck space)
             throws IOException {
         this.file = file;
         this.mapFile = mapFile;
         this.map = map;
         this.journal = journal;
-        this.free = allFree(room);
+        this.free = allFree(space);
         this.pending = new PendingFrees(journal.firstPageAfter(), readers);
         this.changes = new PageChanges(journal.firstPageAfter());
         this.changesFrom = journal.position().sequence();
         this.pages = free.pages();
     }
 
-    private FreePages allFree(Room room) throws IOException {
+    private FreePages allFree(SpaceCheck space) throws IOException {
         FreePages all =
                 new FreePages(
                         journal.firstPageAfter(),
-                        first -> extend(file, room, first),
-                        room::isPlentiful);
+                        first -> extend(file, space, first),
+                        space::isPlentiful);
         for (long end = (long) journal.firstPageAfter() + FreePages.REGION_PAGES;
                 end <= file.pages();
                 end += FreePages.REGION_PAGES) {
@@ -174,9 +175,9 @@ public final class PayloadStore implements AutoCloseable {
         return all;
     }
 
-    private static boolean extend(PageFile file, Room room, long first) throws IOException {
+    private static boolean extend(PageFile file, SpaceCheck space, long first) throws IOException {
         long bytes = (long) FreePages.REGION_PAGES * PageFile.PAGE_BYTES;
-        if (first + FreePages.REGION_PAGES > PAGES_MAX || !room.isFor(bytes)) {
+        if (first + FreePages.REGION_PAGES > PAGES_MAX || !space.isFor(bytes)) {
             return false;
         }
         if (file.extend(first, FreePages.REGION_PAGES)) {
@@ -210,12 +211,18 @@ public final class PayloadStore implements AutoCloseable {
      * @throws WireFormatException if the journal is corrupt in a way that a power loss cannot cause
      */
     public static PayloadStore open(
-            PageFile file, PageFile mapFile, long tag, Room room, Index index) throws IOException {
-        return open(file, mapFile, PageMap.LOG_PAGES, tag, room, index);
+            PageFile file, PageFile mapFile, long tag, SpaceCheck space, Index index)
+            throws IOException {
+        return open(file, mapFile, PageMap.LOG_PAGES, tag, space, index);
     }
 
     static PayloadStore open(
-            PageFile blocks, PageFile mapFile, int mapLogPages, long tag, Room room, Index index)
+            PageFile blocks,
+            PageFile mapFile,
+            int mapLogPages,
+            long tag,
+            SpaceCheck space,
+            Index index)
             throws IOException {
         PageFile file = new FailStopFile(blocks);
         Superblock begin = Journal.begin(file, tag);
@@ -243,9 +250,9 @@ public final class PayloadStore implements AutoCloseable {
                                 isKnown[0] &= record.kind() != JournalRecord.DROP;
                             }
                         });
-        PayloadStore store = new PayloadStore(file, mapFile, map, journal, room);
+        PayloadStore store = new PayloadStore(file, mapFile, map, journal, space);
         if (known != null && isKnown[0] && known.sequence() <= journal.position().sequence()) {
-            store.take(known, later, room);
+            store.take(known, later, space);
         } else if (journal.position().sequence() > 1) {
             LOG.info("the page map is missing or out of date; this start reads the whole index");
         }
@@ -253,16 +260,16 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /** Loads the page map, plus the journal's later changes. */
-    private void take(PageMap.Known known, PageChanges later, Room room) throws IOException {
+    private void take(PageMap.Known known, PageChanges later, SpaceCheck space) throws IOException {
         long all = free.free();
         if (map.load(free.regions(), later, free::take)) {
-            named.set(all - free.free());
+            referenced.set(all - free.free());
             note = known.note();
             changesFrom = known.sequence();
             changes = later;
         } else {
             LOG.warn("the page map is damaged or does not match; this start reads the whole index");
-            free = allFree(room);
+            free = allFree(space);
         }
     }
 
@@ -286,7 +293,7 @@ public final class PayloadStore implements AutoCloseable {
                             + Integer.toUnsignedString(page)
                             + " does not exist, or is referenced twice");
         }
-        named.incrementAndGet();
+        referenced.incrementAndGet();
     }
 
     /**
@@ -316,7 +323,7 @@ public final class PayloadStore implements AutoCloseable {
             free.onReleased(region);
         }
         long kept = releaseAbove.getAndSet(NO_RELEASE);
-        long region = kept == NO_RELEASE ? -1 : free.giveUpRegion(kept);
+        long region = kept == NO_RELEASE ? -1 : free.releaseRegion(kept);
         if (region >= 0) {
             emptied.add(region);
         }
@@ -330,7 +337,7 @@ public final class PayloadStore implements AutoCloseable {
                 return false;
             }
             if (pending.isWaitingForSync()) {
-                force();
+                fsync();
             }
             LockSupport.parkNanos(READERS_NANOS);
             collect(DROPPED_REGIONS_MAX);
@@ -358,9 +365,9 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     private int write(long page, byte[] data, int offset, int checksum) throws IOException {
-        named.incrementAndGet();
-        boolean goesOn = stage.position() > 0 && page == stagedFrom + stagedPages();
-        if (!goesOn || !stage.hasRemaining()) {
+        referenced.incrementAndGet();
+        boolean isAdjacent = stage.position() > 0 && page == stagedFrom + stagedPages();
+        if (!isAdjacent || !stage.hasRemaining()) {
             writeStage();
             stagedFrom = page;
         }
@@ -392,7 +399,7 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Frees a page that the index referenced, or that this commit wrote. */
     public void free(int page) {
-        named.decrementAndGet();
+        referenced.decrementAndGet();
         int last = freed.size() - 2;
         if (last >= 0 && freed.get(last) + freed.get(last + 1) == page) {
             freed.set(last + 1, freed.get(last + 1) + 1);
@@ -431,7 +438,7 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /**
-     * Completes the commit, which then survives a process crash. After {@link #force}, it also
+     * Completes the commit, which then survives a process crash. After {@link #fsync}, it also
      * survives a power loss.
      *
      * @param batch the index batch, which is replayed after a crash
@@ -447,8 +454,8 @@ public final class PayloadStore implements AutoCloseable {
      * written.
      */
     public void commitDrop(byte[] batch) throws IOException {
-        if (!isAllForced()) {
-            force();
+        if (!isAllFsynced()) {
+            fsync();
         }
         commit(JournalRecord.DROP, batch);
     }
@@ -467,13 +474,13 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /** Fsyncs all earlier commits. Thread-safe. */
-    public void force() throws IOException {
-        journal.force();
+    public void fsync() throws IOException {
+        journal.fsync();
     }
 
     private void collect(int droppedRegionsMax) {
         pending.collectDropped(droppedRegionsMax, changes);
-        pending.reclaim(journal.forced(), free);
+        pending.reclaim(journal.fsynced(), free);
     }
 
     // ---- checkpoints
@@ -491,7 +498,7 @@ public final class PayloadStore implements AutoCloseable {
      * @param kept the {@link #note}
      */
     public Mark mark(boolean isSwept, byte[] kept) {
-        Check.invariant(isAllForced(), "a checkpoint would include commits that are not fsynced");
+        Check.invariant(isAllFsynced(), "a checkpoint would include commits that are not fsynced");
         collect(Integer.MAX_VALUE);
         Journal.Position position = journal.position();
         Mark before = unreleased;
@@ -509,8 +516,8 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     /** Whether all commits are fsynced. Thread-safe. */
-    public boolean isAllForced() {
-        return journal.isAllForced();
+    public boolean isAllFsynced() {
+        return journal.isAllFsynced();
     }
 
     /**
@@ -534,15 +541,15 @@ public final class PayloadStore implements AutoCloseable {
     // ---- thread-safe
 
     /** Fsyncs the payload file. */
-    public void forceFile() throws IOException {
-        file.force();
+    public void fsyncFile() throws IOException {
+        file.fsync();
     }
 
     /** Frees pages that an fsynced drop removed from the index. */
     public void free(int[] runs) {
         pending.addDropped(runs);
         for (int i = 0; i < runs.length; i += 2) {
-            named.addAndGet(-runs[i + 1]);
+            referenced.addAndGet(-runs[i + 1]);
         }
     }
 
@@ -553,12 +560,12 @@ public final class PayloadStore implements AutoCloseable {
 
     /** Returns the bytes of live payloads. */
     public long usedBytes() {
-        return named.get() * PageFile.PAGE_BYTES;
+        return referenced.get() * PageFile.PAGE_BYTES;
     }
 
     /** Returns the bytes in the file that are free, or about to be. */
     public long freeBytes() {
-        return (pages - named.get()) * PageFile.PAGE_BYTES;
+        return (pages - referenced.get()) * PageFile.PAGE_BYTES;
     }
 
     /**
@@ -603,7 +610,7 @@ public final class PayloadStore implements AutoCloseable {
      * {@link #mark}.
      */
     public void end(boolean isSwept, byte[] kept) throws IOException {
-        if (!isAllForced()) {
+        if (!isAllFsynced()) {
             return;
         }
         addToMap(mark(isSwept, kept));

@@ -33,7 +33,7 @@ final class PendingFrees {
         }
     }
 
-    private final Readers readers;
+    private final ReaderEpochs readers;
     private final ArrayDeque<Commit> unsynced = new ArrayDeque<>();
 
     /** Pages of dropped groups that the write thread has not seen yet. Guarded by itself. */
@@ -41,12 +41,12 @@ final class PendingFrees {
 
     private Unreachable collected = new Unreachable();
 
-    /** Pages that wait for the readers of epoch {@link #readersRoom}. */
+    /** Pages that wait for the readers of epoch {@link #readerEpoch}. */
     private @Nullable Unreachable waiting;
 
-    private int readersRoom;
+    private int readerEpoch;
 
-    PendingFrees(long firstPage, Readers readers) {
+    PendingFrees(long firstPage, ReaderEpochs readers) {
         this.dropped = new PageSet(firstPage);
         this.readers = readers;
     }
@@ -107,19 +107,19 @@ final class PendingFrees {
         if (waiting == null && !collected.isEmpty()) {
             waiting = collected;
             collected = new Unreachable();
-            readersRoom = readers.turn();
+            readerEpoch = readers.advance();
         }
-        if (waiting != null && readers.isEmpty(readersRoom)) {
-            waiting.commits.forEach(commit -> giveBack(commit.runs, free));
-            waiting.dropped.forEach(free::give);
+        if (waiting != null && readers.isEmpty(readerEpoch)) {
+            waiting.commits.forEach(commit -> release(commit.runs, free));
+            waiting.dropped.forEach(free::release);
             waiting = null;
         }
     }
 
-    private static void giveBack(int[] runs, FreePages free) {
+    private static void release(int[] runs, FreePages free) {
         for (int i = 0; i < runs.length; i += 2) {
             for (int page = 0; page < runs[i + 1]; page++) {
-                free.give(Integer.toUnsignedLong(runs[i] + page));
+                free.release(Integer.toUnsignedLong(runs[i] + page));
             }
         }
     }

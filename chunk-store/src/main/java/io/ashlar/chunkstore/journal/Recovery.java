@@ -26,9 +26,9 @@ final class Recovery {
     private final ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
 
     /** The records that a power loss may have torn, in order. */
-    private final ArrayDeque<Doubtful> doubtful = new ArrayDeque<>();
+    private final ArrayDeque<Unsynced> unsynced = new ArrayDeque<>();
 
-    private record Doubtful(Journal.Position position, int[] written, int[] freed) {}
+    private record Unsynced(Journal.Position position, int[] written, int[] freed) {}
 
     Recovery(PageFile file, Superblock superblock) {
         this.file = file;
@@ -42,16 +42,16 @@ final class Recovery {
      */
     Journal.Position end() throws IOException {
         Journal.Position at = begin();
-        long forced = lastForced();
+        long fsynced = lastFsynced();
         for (JournalRecord next = read(at); next != null; next = read(at)) {
-            forced = Math.max(forced, forcedBefore(next));
-            doubtful.add(new Doubtful(at, next.written(), next.freed()));
+            fsynced = Math.max(fsynced, fsyncedBefore(next));
+            unsynced.add(new Unsynced(at, next.written(), next.freed()));
             at = after(at, next);
-            while (!doubtful.isEmpty() && doubtful.getFirst().position.sequence() <= forced) {
-                doubtful.removeFirst();
+            while (!unsynced.isEmpty() && unsynced.getFirst().position.sequence() <= fsynced) {
+                unsynced.removeFirst();
             }
         }
-        if (at.sequence() <= forced) {
+        if (at.sequence() <= fsynced) {
             throw new WireFormatException(
                     "the journal is damaged in page "
                             + (Superblock.COUNT + at.page())
@@ -62,7 +62,7 @@ final class Recovery {
         for (Journal.Position bad = firstBad(); bad != null; bad = firstBad()) {
             at = bad;
             long given = bad.sequence();
-            doubtful.removeIf(record -> record.position.sequence() >= given);
+            unsynced.removeIf(record -> record.position.sequence() >= given);
         }
         return at;
     }
@@ -73,8 +73,8 @@ final class Recovery {
      * never verified. Earlier releases did not sync before a drop record; if power failed during
      * that one commit, a missing payload reads as corrupt instead of undoing later commits.
      */
-    private static long forcedBefore(JournalRecord record) {
-        return record.kind() == JournalRecord.DROP ? record.sequence() - 1 : record.forced();
+    private static long fsyncedBefore(JournalRecord record) {
+        return record.kind() == JournalRecord.DROP ? record.sequence() - 1 : record.fsynced();
     }
 
     private Journal.Position begin() {
@@ -127,14 +127,14 @@ final class Recovery {
     }
 
     /** The last record that the superblock, or any page of the ring, says was synced. */
-    private long lastForced() throws IOException {
-        long forced = superblock.former();
+    private long lastFsynced() throws IOException {
+        long fsynced = superblock.former();
         for (int ringPage = 0; ringPage < superblock.ringPages(); ringPage++) {
             JournalRecord.Header header = header(ringPage);
             SyncMarker marker =
                     header == null
                             ? SyncMarker.decode(page, superblock.tag())
-                            : new SyncMarker(header.run(), header.forced());
+                            : new SyncMarker(header.run(), header.fsynced());
             if (marker != null && marker.run() > superblock.run()) {
                 throw new WireFormatException(
                         "the newer superblock is damaged: the journal has records of run "
@@ -143,16 +143,16 @@ final class Recovery {
                                 + superblock.run());
             }
             if (marker != null && marker.run() == superblock.run()) {
-                forced = Math.max(forced, marker.forced());
+                fsynced = Math.max(fsynced, marker.fsynced());
             }
         }
-        return forced;
+        return fsynced;
     }
 
     /** Returns the position of the first record with a missing live payload, or null. */
     private Journal.@Nullable Position firstBad() throws IOException {
         TreeMap<Integer, Written> live = new TreeMap<>(Integer::compareUnsigned);
-        for (Doubtful record : doubtful) {
+        for (Unsynced record : unsynced) {
             for (int i = 0; i < record.written.length; ) {
                 int first = record.written[i];
                 int count = record.written[i + 1];

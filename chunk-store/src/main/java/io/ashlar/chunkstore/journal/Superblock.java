@@ -93,7 +93,7 @@ record Superblock(
                 .putLong(former);
         page.putInt(Crc32c.of(page.slice(0, CRC_AT)));
         file.write(generation % COUNT, page.clear());
-        file.force();
+        file.fsync();
     }
 
     /** Returns the next superblock, with a later journal start. */

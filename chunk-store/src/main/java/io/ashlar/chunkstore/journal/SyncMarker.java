@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * 32 CRC-32C   4   of the bytes before it
  * </pre>
  */
-record SyncMarker(long run, long forced) {
+record SyncMarker(long run, long fsynced) {
     private static final int MAGIC = 0x41534853;
     private static final int VERSION = 1;
     private static final int TAG_AT = 8;
     private static final int RUN_AT = 16;
-    private static final int FORCED_AT = 24;
+    private static final int FSYNCED_AT = 24;
     private static final int CRC_AT = 32;
 
     /** Writes the marker to the start of the page and leaves the rest as it is. */
@@ -35,7 +35,7 @@ record SyncMarker(long run, long forced) {
                 .putInt(Integer.BYTES, VERSION)
                 .putLong(TAG_AT, tag)
                 .putLong(RUN_AT, run)
-                .putLong(FORCED_AT, forced)
+                .putLong(FSYNCED_AT, fsynced)
                 .putInt(CRC_AT, Crc32c.of(page.slice(0, CRC_AT)));
     }
 
@@ -46,6 +46,6 @@ record SyncMarker(long run, long forced) {
                         && page.getInt(Integer.BYTES) == VERSION
                         && page.getLong(TAG_AT) == tag
                         && page.getInt(CRC_AT) == Crc32c.of(page.slice(0, CRC_AT));
-        return isIntact ? new SyncMarker(page.getLong(RUN_AT), page.getLong(FORCED_AT)) : null;
+        return isIntact ? new SyncMarker(page.getLong(RUN_AT), page.getLong(FSYNCED_AT)) : null;
     }
 }

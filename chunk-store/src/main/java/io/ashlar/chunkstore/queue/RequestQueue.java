@@ -50,7 +50,7 @@ public final class RequestQueue<R extends Request, W extends Request> {
     }
 
     /** Creates a scheduler that dispatches requests as soon as a thread is available. */
-    public static <R extends Request, W extends Request> RequestQueue<R, W> asTheyCome() {
+    public static <R extends Request, W extends Request> RequestQueue<R, W> fifo() {
         return new RequestQueue<>(false, 0, 0);
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingRequests<T extends Request> {
     /** How many of a volume's requests are examined for merging. */
-    private static final int LOOKED_AT_MAX = 64;
+    private static final int MERGE_SCAN_MAX = 64;
 
     private static final class Waiting<T> {
         /** Null once taken; the entry may still be in another list. */
@@ -177,7 +177,7 @@ final class WaitingRequests<T extends Request> {
         int first = range.first();
         int end = Objects.requireNonNull(into.getLast().range()).end();
         int before = into.size();
-        int lookedAt = 0;
+        int scanned = 0;
         for (Waiting<T> waiting : line.waiting) {
             T next = waiting.request;
             BlockRange found = next == null ? null : next.range();
@@ -192,7 +192,7 @@ final class WaitingRequests<T extends Request> {
                 first = isBehind ? first : found.first();
                 end = isBehind ? found.end() : end;
             }
-            if (++lookedAt == LOOKED_AT_MAX) {
+            if (++scanned == MERGE_SCAN_MAX) {
                 break;
             }
         }

@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.rocks.db.Directories;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;

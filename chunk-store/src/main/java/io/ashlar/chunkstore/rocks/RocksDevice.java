@@ -14,6 +14,39 @@ import io.ashlar.chunkstore.WriteResult;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.queue.RequestQueue;
+import io.ashlar.chunkstore.rocks.db.Directories;
+import io.ashlar.chunkstore.rocks.db.Failure;
+import io.ashlar.chunkstore.rocks.db.Keys;
+import io.ashlar.chunkstore.rocks.db.NoSpace;
+import io.ashlar.chunkstore.rocks.db.RocksStore;
+import io.ashlar.chunkstore.rocks.db.Threads;
+import io.ashlar.chunkstore.rocks.index.BlockIndex;
+import io.ashlar.chunkstore.rocks.index.Checkpoints;
+import io.ashlar.chunkstore.rocks.index.DroppedGroups;
+import io.ashlar.chunkstore.rocks.index.FlushStamp;
+import io.ashlar.chunkstore.rocks.index.GroupRecords;
+import io.ashlar.chunkstore.rocks.index.IndexBacklog;
+import io.ashlar.chunkstore.rocks.index.IndexGate;
+import io.ashlar.chunkstore.rocks.index.LayerBitmaps;
+import io.ashlar.chunkstore.rocks.index.PackedBlocks;
+import io.ashlar.chunkstore.rocks.index.PoolSizes;
+import io.ashlar.chunkstore.rocks.index.Unit;
+import io.ashlar.chunkstore.rocks.io.ChunkReader;
+import io.ashlar.chunkstore.rocks.io.ChunkWriter;
+import io.ashlar.chunkstore.rocks.io.Defragmenter;
+import io.ashlar.chunkstore.rocks.io.DeviceQueue;
+import io.ashlar.chunkstore.rocks.io.IndexPrefetch;
+import io.ashlar.chunkstore.rocks.io.LayerReader;
+import io.ashlar.chunkstore.rocks.io.PendingRead;
+import io.ashlar.chunkstore.rocks.io.PendingWrite;
+import io.ashlar.chunkstore.rocks.io.ReadThreads;
+import io.ashlar.chunkstore.rocks.io.SyncThread;
+import io.ashlar.chunkstore.rocks.io.WriteAdmission;
+import io.ashlar.chunkstore.rocks.io.WriteThread;
+import io.ashlar.chunkstore.rocks.space.ReserveFile;
+import io.ashlar.chunkstore.rocks.space.SpaceGauge;
+import io.ashlar.chunkstore.rocks.space.SpaceKeeper;
+import io.ashlar.chunkstore.rocks.space.SpaceReclaimer;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
@@ -92,11 +125,11 @@ public final class RocksDevice implements ChunkDevice {
     private final DeviceQueue queue;
     private final DroppedGroups dropped;
     private final SpaceKeeper keeper;
-    private final RoomMaker roomMaker;
+    private final SpaceReclaimer reclaimer;
     private final Checkpoints checkpoints;
     private final SyncThread syncThread;
     private final Thread writeThread;
-    private final @Nullable FormerBlocks former;
+    private final @Nullable LayoutMigration former;
     private final ReadThreads readThreads;
     private final AtomicBoolean isRefreshing = new AtomicBoolean();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -160,7 +193,7 @@ public final class RocksDevice implements ChunkDevice {
                         config.clock());
         this.prefetch = new IndexPrefetch(index, queue);
         this.backlog = new IndexBacklog("index-" + directory.getFileName(), store, index, failure);
-        Covers covers = new Covers(db, store.stateFamily(), readOptions, backlog);
+        LayerBitmaps layerBitmaps = new LayerBitmaps(db, store.stateFamily(), readOptions, backlog);
         this.chunks =
                 new ChunkReader(
                         db,
@@ -172,7 +205,7 @@ public final class RocksDevice implements ChunkDevice {
                         gate,
                         new Defragmenter(queue, gauge, config.clock()),
                         failure);
-        this.layerReader = new LayerReader(chunks, covers, failure);
+        this.layerReader = new LayerReader(chunks, layerBitmaps, failure);
         this.readThreads = new ReadThreads(config, file, isReadsFirst, queue, chunks, failure);
         this.dropped = new DroppedGroups(db, places, readOptions, payloads, sizes);
         this.keeper =
@@ -186,7 +219,7 @@ public final class RocksDevice implements ChunkDevice {
                         dropped,
                         () -> submit(PendingWrite.NOTHING),
                         failure);
-        this.roomMaker = new RoomMaker(config, store, gauge, gate, failure);
+        this.reclaimer = new SpaceReclaimer(config, store, gauge, gate, failure);
         this.checkpoints =
                 new Checkpoints(
                         "flush-" + directory.getFileName(),
@@ -206,20 +239,21 @@ public final class RocksDevice implements ChunkDevice {
                 new WriteThread(
                         queue,
                         new WriteThread.Storage(store, payloads, chunkWriter, gate, syncThread),
-                        new WriteThread.Index(index, backlog, records, covers, sizes, checkpoints),
-                        new WriteThread.Space(admission, gauge, roomMaker, dropped),
+                        new WriteThread.Index(
+                                index, backlog, records, layerBitmaps, sizes, checkpoints),
+                        new WriteThread.Space(admission, gauge, reclaimer, dropped),
                         failure,
                         !isReadsFirst);
         this.writeThread =
                 Thread.ofPlatform().name("write-" + directory.getFileName()).start(writer);
         this.former =
                 identity.mayHaveFormerBlocks()
-                        ? new FormerBlocks(
+                        ? new LayoutMigration(
                                 "move-" + directory.getFileName(),
                                 store,
                                 packed,
                                 gauge,
-                                roomMaker,
+                                reclaimer,
                                 queue,
                                 config.clock(),
                                 failure,
@@ -234,7 +268,8 @@ public final class RocksDevice implements ChunkDevice {
                     case NONE -> false;
                     case DEADLINE -> true;
                     case AUTO ->
-                            TurningDisk.isUnder(config.directory(), file, written, config.clock());
+                            RotationalDisk.isUnder(
+                                    config.directory(), file, written, config.clock());
                 };
         LOG.info(
                 "I/O scheduler of {}: {}",
@@ -246,7 +281,7 @@ public final class RocksDevice implements ChunkDevice {
     private static RequestQueue<PendingRead, PendingWrite> order(boolean isReadsFirst) {
         return isReadsFirst
                 ? RequestQueue.readsFirst(READ_HELD_NANOS_MAX, WRITE_HELD_NANOS_MAX)
-                : RequestQueue.asTheyCome();
+                : RequestQueue.fifo();
     }
 
     /** Until the payload store is open, holes in its file count as used, and no page as free. */
@@ -410,8 +445,8 @@ public final class RocksDevice implements ChunkDevice {
         withGap.remove(pg);
         return blocking(() -> {
             GroupContents contents = records.load(pg);
-            if (!payloads.isAllForced()) {
-                payloads.force(); // the caller treats what it loads as durable
+            if (!payloads.isAllFsynced()) {
+                payloads.fsync(); // the caller treats what it loads as durable
             }
             return contents;
         });
@@ -557,7 +592,7 @@ public final class RocksDevice implements ChunkDevice {
     @Override
     public void blocksOfPools(
             Collection<Integer> pools, Executor executor, Consumer<SortedMap<Integer, Long>> done) {
-        List<Integer> asked = List.copyOf(pools);
+        List<Integer> requested = List.copyOf(pools);
         answerUnlessFailed(
                 null,
                 0,
@@ -565,12 +600,12 @@ public final class RocksDevice implements ChunkDevice {
                 done,
                 _ -> {
                     TreeMap<Integer, Long> blocks = new TreeMap<>();
-                    asked.forEach(pool -> blocks.put(pool, sizes.of(pool)));
+                    requested.forEach(pool -> blocks.put(pool, sizes.of(pool)));
                     return blocks;
                 });
     }
 
-    private interface Question<T> {
+    private interface Query<T> {
         T answer(ChunkReader.Scratch scratch) throws RocksDBException;
     }
 
@@ -579,7 +614,7 @@ public final class RocksDevice implements ChunkDevice {
             int bytes,
             Executor executor,
             Consumer<T> done,
-            Question<T> question) {
+            Query<T> query) {
         submit(
                 volume,
                 bytes,
@@ -590,7 +625,7 @@ public final class RocksDevice implements ChunkDevice {
                     T answer;
                     try {
                         backlog.apply();
-                        answer = question.answer(scratch);
+                        answer = query.answer(scratch);
                     } catch (RocksDBException | RuntimeException | Error e) {
                         failure.set("reading keys failed: " + e, e);
                         return;
@@ -663,7 +698,7 @@ public final class RocksDevice implements ChunkDevice {
         backlog.close();
         checkpoints.close();
         keeper.close();
-        roomMaker.close();
+        reclaimer.close();
         if (isClosed.compareAndSet(false, true)) {
             store.close();
             try (payloads) {

@@ -1,6 +1,7 @@
 package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.common.DeviceId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,9 +14,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Upgrades a device from the layout with payloads in RocksDB by adding a payload file, to which all
- * new writes go. Existing blocks stay in {@link PackedBlocks} until they are overwritten or {@link
- * FormerBlocks} migrates them. The identity's version is raised last, so an interrupted upgrade
- * restarts without loss.
+ * new writes go. Existing blocks stay in {@link io.ashlar.chunkstore.rocks.index.PackedBlocks}
+ * until they are overwritten or {@link LayoutMigration} migrates them. The identity's version is
+ * raised last, so an interrupted upgrade restarts without loss.
  */
 final class Upgrade {
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);

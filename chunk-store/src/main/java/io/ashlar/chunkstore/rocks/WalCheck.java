@@ -1,5 +1,6 @@
 package io.ashlar.chunkstore.rocks;
 
+import io.ashlar.chunkstore.rocks.io.PendingWrite;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.WireFormatException;

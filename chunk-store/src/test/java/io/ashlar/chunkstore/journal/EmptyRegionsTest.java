@@ -103,7 +103,7 @@ class EmptyRegionsTest {
                 for (int page = parity; page < 400; page += 2) {
                     file.write(page, ByteBuffer.allocate(PageFile.PAGE_BYTES).put(0, (byte) 1));
                 }
-                file.force();
+                file.fsync();
             }
             assertThat(file.isAllocated(0, 400)).isTrue();
             assertThat(file.isAllocated(0, 401)).isFalse();

@@ -75,7 +75,7 @@ final class ForgetfulDisk implements PageFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void fsync() throws IOException {
         power.use();
         Runnable action = beforeFailure;
         if (action != null) {

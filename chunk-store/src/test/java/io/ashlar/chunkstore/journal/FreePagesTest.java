@@ -48,7 +48,7 @@ class FreePagesTest {
     private void give(int page) {
         if (taken.get(page)) {
             taken.clear(page);
-            free.give(FIRST_PAGE + (long) page);
+            free.release(FIRST_PAGE + (long) page);
         }
     }
 

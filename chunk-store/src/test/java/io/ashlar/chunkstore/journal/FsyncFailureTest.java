@@ -16,10 +16,10 @@ class FsyncFailureTest {
         NumberedStore numbered = NumberedStore.create(disk, new ForgetfulDisk());
         numbered.writeCached(1, 1);
         disk.failNextForce(() -> {});
-        assertThatThrownBy(numbered.store::forceFile).isInstanceOf(IOException.class);
+        assertThatThrownBy(numbered.store::fsyncFile).isInstanceOf(IOException.class);
 
-        assertThatThrownBy(numbered.store::force).hasMessageContaining("Input/output error");
-        assertThat(numbered.store.isAllForced()).isFalse();
+        assertThatThrownBy(numbered.store::fsync).hasMessageContaining("Input/output error");
+        assertThat(numbered.store.isAllFsynced()).isFalse();
     }
 
     @Test
@@ -29,7 +29,7 @@ class FsyncFailureTest {
         numbered.writeCached(1, 1);
         FutureTask<Boolean> commit =
                 new FutureTask<>(() -> {
-                    numbered.store.force();
+                    numbered.store.fsync();
                     return true;
                 });
         disk.failNextForce(() -> {

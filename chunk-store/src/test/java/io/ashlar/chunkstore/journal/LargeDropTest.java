@@ -33,7 +33,7 @@ class LargeDropTest {
         store.onMarked(NOTE);
         store.begin();
         store.commitDrop(new byte[0]);
-        store.force();
+        store.fsync();
         for (int first = 0; first < pages; first += REGION_PAGES) {
             int[] runs = new int[REGION_PAGES];
             for (int i = 0; i < runs.length; i += 2) {

@@ -57,7 +57,7 @@ final class NumberedStore {
     /** Like {@link #writeCached}, followed by an fsync. */
     int write(int number, int blocks) throws IOException {
         int first = writeCached(number, blocks);
-        store.force();
+        store.fsync();
         return first;
     }
 
@@ -65,6 +65,6 @@ final class NumberedStore {
     void drop(int number) throws IOException {
         store.begin();
         store.commitDrop(batch(number));
-        store.force();
+        store.fsync();
     }
 }

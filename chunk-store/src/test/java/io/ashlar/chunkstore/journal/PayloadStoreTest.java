@@ -164,13 +164,13 @@ class PayloadStoreTest {
     }
 
     private void force(PayloadStore store) throws IOException {
-        store.force();
+        store.fsync();
         states.subList(0, states.size() - 1).clear();
     }
 
     /** The index puts its parts on stable storage one by one, and perhaps not all. */
     private void checkpoint(PayloadStore store, int parts) throws IOException {
-        if (!store.isAllForced()) {
+        if (!store.isAllFsynced()) {
             force(store);
         }
         PayloadStore.Mark mark = store.mark(dropped.isEmpty(), NOTE);
@@ -242,7 +242,7 @@ class PayloadStoreTest {
             if (--untilEnd <= 0 || isGone) {
                 untilEnd = 1 + random.nextInt(random.nextInt(2) == 0 ? 3 : 40);
                 if (!isGone && random.nextInt(3) == 0) {
-                    if (!store.isAllForced()) {
+                    if (!store.isAllFsynced()) {
                         force(store);
                     }
                     PayloadStore present = store;
@@ -286,8 +286,8 @@ class PayloadStoreTest {
                     throw new AssertionError(e);
                 }
             });
-            store.force();
-            assertThat(store.isAllForced()).isFalse();
+            store.fsync();
+            assertThat(store.isAllFsynced()).isFalse();
             states.subList(0, covered).clear();
             if (round % 2 == 0) {
                 commit(store, random, true);
@@ -380,11 +380,11 @@ class PayloadStoreTest {
         store.commit(new byte[0]);
         store.begin();
         store.free(page);
-        store.force();
+        store.fsync();
         store.commit(new byte[0]);
         store.begin();
         assertThat(store.ensure(2)).isTrue();
-        assertThat(store.isAllForced()).as("before the page is free").isTrue();
+        assertThat(store.isAllFsynced()).as("before the page is free").isTrue();
     }
 
     /** The disk gets back what nobody needs, and nothing is written there before it has it. */
@@ -403,19 +403,19 @@ class PayloadStoreTest {
                 written.add(store.write(data, 0, Crc32c.of(data, 0, data.length)));
             }
             store.commit(new byte[0]);
-            store.force();
+            store.fsync();
         }
         store.begin();
         written.subList(0, 2 * FreePages.REGION_PAGES).forEach(store::free);
         store.commit(new byte[0]);
-        store.force();
+        store.fsync();
         store.requestRelease(0);
         store.begin();
         assertThat(store.freeBytes()).isEqualTo(16L << 20);
         byte[] data = contents(7);
         int page = store.write(data, 0, Crc32c.of(data, 0, data.length));
         store.commit(new byte[0]);
-        store.force();
+        store.fsync();
         store.release();
         ByteBuffer found = ByteBuffer.allocate(PageFile.PAGE_BYTES);
         store.read(page, found);

@@ -33,7 +33,7 @@ public final class PowerCut {
                 if (record == null) {
                     break;
                 }
-                if (header.forced() == sequence - 1) {
+                if (header.fsynced() == sequence - 1) {
                     unforced.clear(); // all before it is safe
                 }
                 for (int i = 0; i < header.pages(); i++) {
@@ -57,7 +57,7 @@ public final class PowerCut {
                     taken++;
                 }
             }
-            file.force();
+            file.fsync();
             return taken;
         }
     }

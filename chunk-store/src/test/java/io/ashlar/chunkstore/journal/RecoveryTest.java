@@ -81,7 +81,7 @@ class RecoveryTest {
         punched.add(0x5EED); // the checksum of what was there
         journal.append(JournalRecord.COMMIT, punched, new Ints(), batch(1));
         journal.append(JournalRecord.DROP, new Ints(), new Ints(), batch(2));
-        disk.force();
+        disk.fsync();
 
         assertThat(replayed()).containsExactly(1, 2);
     }

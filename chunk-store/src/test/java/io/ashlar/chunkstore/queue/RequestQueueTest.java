@@ -97,7 +97,7 @@ class RequestQueueTest {
             this.queue =
                     isReadsFirst
                             ? RequestQueue.readsFirst(READ_HELD_MAX, WRITE_HELD_MAX)
-                            : RequestQueue.asTheyCome();
+                            : RequestQueue.fifo();
         }
 
         void submit() {
@@ -238,7 +238,7 @@ class RequestQueueTest {
     /** A host with one write at a time must not feel that another one has many. */
     @Test
     void aSingleWriteIsInTheNextCommit() {
-        RequestQueue<Item, Item> queue = RequestQueue.asTheyCome();
+        RequestQueue<Item, Item> queue = RequestQueue.fifo();
         for (int i = 0; i < 400; i++) {
             queue.addWrite(new Item(i, 1, new PgId(1, i % 64), 256 << 10, null, 0), 0);
         }
@@ -252,7 +252,7 @@ class RequestQueueTest {
     /** Requests of a stream that wait together are one read of the disk. */
     @Test
     void readsOfNeighboursGoTogether() {
-        RequestQueue<Item, Item> queue = RequestQueue.asTheyCome();
+        RequestQueue<Item, Item> queue = RequestQueue.fifo();
         ChunkId chunk = new ChunkId(new VolumeId(1), 1, 0);
         for (int i = 0; i < 100; i++) {
             int block = i ^ 1; // not quite in order

@@ -3,6 +3,7 @@ package io.ashlar.chunkstore.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
@@ -26,13 +27,13 @@ class FormerProgressTest {
     void isStoredAsItAlwaysWas() {
         ChunkId chunk = new ChunkId(new VolumeId(7), 1, 3);
         byte[] next = Keys.block(new PgId(1, 2), chunk, 64);
-        byte[] encoded = new FormerBlocks.Progress(0x102, 0x30405, next).encode();
+        byte[] encoded = new LayoutMigration.Progress(0x102, 0x30405, next).encode();
         assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(GOLDEN);
-        FormerBlocks.Progress decoded = FormerBlocks.Progress.decode(encoded);
+        LayoutMigration.Progress decoded = LayoutMigration.Progress.decode(encoded);
         assertThat(decoded.seen()).isEqualTo(0x102);
         assertThat(decoded.total()).isEqualTo(0x30405);
         assertThat(decoded.next()).isEqualTo(next);
-        assertThatThrownBy(() -> FormerBlocks.Progress.decode(new byte[17]))
+        assertThatThrownBy(() -> LayoutMigration.Progress.decode(new byte[17]))
                 .isInstanceOf(WireFormatException.class);
     }
 }

@@ -16,11 +16,11 @@ import io.ashlar.iscsi.scsi.copy.ExtendedCopies;
 import io.ashlar.iscsi.scsi.copy.PopulateTokens;
 import io.ashlar.iscsi.scsi.copy.TokenWrites;
 import io.ashlar.iscsi.scsi.inquiry.Diagnostics;
+import io.ashlar.iscsi.scsi.inquiry.IdentifyingInformation;
 import io.ashlar.iscsi.scsi.inquiry.Inquiries;
 import io.ashlar.iscsi.scsi.inquiry.LogPages;
 import io.ashlar.iscsi.scsi.inquiry.ModePages;
 import io.ashlar.iscsi.scsi.inquiry.ModeSelects;
-import io.ashlar.iscsi.scsi.inquiry.Particulars;
 import io.ashlar.iscsi.scsi.inquiry.PortGroupChanges;
 import io.ashlar.iscsi.scsi.inquiry.PortGroups;
 import io.ashlar.iscsi.scsi.reservation.LegacyReserves;
@@ -243,7 +243,7 @@ final class CommandTable {
                             0x05,
                             Access.NORMAL,
                             "a3 05 00 00 00 00 ff ff ff ff fe 00",
-                            Particulars::identify),
+                            IdentifyingInformation::identify),
                     action(
                             "REPORT TARGET PORT GROUPS",
                             0x0A,
@@ -267,7 +267,7 @@ final class CommandTable {
                             0x0F,
                             Access.NORMAL,
                             "a3 0f 00 00 00 00 ff ff ff ff 00 00",
-                            Particulars::timestamp),
+                            IdentifyingInformation::timestamp),
                     action(
                             "SET TARGET PORT GROUPS",
                             0x0A,

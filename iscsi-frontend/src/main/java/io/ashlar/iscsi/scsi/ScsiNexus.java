@@ -224,7 +224,7 @@ public final class ScsiNexus implements CopyNexus {
                     switch (result) {
                         case IoResult.Done ok -> done.accept(ok);
                         case IoResult.Miscompared _ -> task.check(Sense.MISCOMPARE);
-                        case IoResult.Kept _ ->
+                        case IoResult.CopyPointTaken _ ->
                                 task.check(Sense.INTERNAL); // not a result of this request
                         case IoResult.Failed(IoError error) -> fail(task, request, error);
                     }
@@ -236,9 +236,9 @@ public final class ScsiNexus implements CopyNexus {
         if (error == IoError.UNRECOVERED_READ
                 && request instanceof IoRequest.Read read
                 && unit != null) {
-            new LostBlock(task, read, unit.blockBytes()).tell();
+            new LostBlock(task, read, unit.blockBytes()).locate();
         } else {
-            ErrorMapping.fail(task, error, task.hasCompany());
+            ErrorMapping.fail(task, error, task.hasOtherTasks());
         }
     }
 
@@ -310,12 +310,12 @@ public final class ScsiNexus implements CopyNexus {
     }
 
     /** The threshold of mode page 1Ch/02h, which all units share, was reached. */
-    public void onRoomScarce() {
-        units.values().forEach(unit -> unit.raise(UnitAttention.ROOM_SCARCE));
+    public void onSpaceLow() {
+        units.values().forEach(unit -> unit.raise(UnitAttention.SOFT_THRESHOLD_REACHED));
     }
 
     /** That threshold's count has changed with the total capacity. */
-    public void onRoomChanged() {
+    public void onTotalCapacityChanged() {
         units.values().forEach(unit -> unit.raise(UnitAttention.MODE_CHANGED));
     }
 

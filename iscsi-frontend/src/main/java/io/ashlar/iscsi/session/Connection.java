@@ -360,7 +360,7 @@ final class Connection {
             return;
         }
         if (isLogoutWanted) {
-            session.whenQuiet(() -> logout(logout, isOfOne));
+            session.whenIdle(() -> logout(logout, isOfOne));
         } else {
             logout(logout, isOfOne);
         }
@@ -395,7 +395,7 @@ final class Connection {
         if (other != null) {
             other.lifecycle().drop("connection is logged out by another one");
         }
-        session.whenTold(
+        session.afterResponseFence(
                 this,
                 () -> {
                     if (!ended) {

@@ -327,7 +327,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     drop("discovery took more than " + DISCOVERY_SECONDS_MAX + " s");
                 } else if (ticks > idle + target.limits().answerSeconds()) {
                     drop("no response for " + ticks + " s");
-                } else if (ticks == idle && !discovery && !running.pings().isUnderWay()) {
+                } else if (ticks == idle && !discovery && !running.pings().isInProgress()) {
                     running.pings().request(() -> {});
                 }
             }

@@ -43,7 +43,7 @@ final class Credit {
         }
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         used -= bytes;
         admit();
     }

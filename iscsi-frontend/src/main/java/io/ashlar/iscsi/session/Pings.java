@@ -14,20 +14,20 @@ final class Pings {
     private final Connection connection;
     private List<Runnable> asked = new ArrayList<>();
     private List<Runnable> waiting = new ArrayList<>();
-    private boolean underWay;
+    private boolean inFlight;
     private int tag;
 
     Pings(Connection connection) {
         this.connection = connection;
     }
 
-    boolean isUnderWay() {
-        return underWay;
+    boolean isInProgress() {
+        return inFlight;
     }
 
     /** Sends a ping; {@code answered} runs on the reply, or when the connection closes. */
     void request(Runnable answered) {
-        if (underWay) {
+        if (inFlight) {
             waiting.add(answered);
         } else {
             asked.add(answered);
@@ -36,10 +36,10 @@ final class Pings {
     }
 
     void onAnswer(int targetTransferTag) {
-        if (!underWay || targetTransferTag != tag) {
+        if (!inFlight || targetTransferTag != tag) {
             return;
         }
-        underWay = false;
+        inFlight = false;
         List<Runnable> answered = asked;
         asked = waiting;
         waiting = new ArrayList<>();
@@ -59,7 +59,7 @@ final class Pings {
     }
 
     private void send() {
-        underWay = true;
+        inFlight = true;
         tag = connection.session().nextTransferTag();
         connection.send(
                 new NopInPdu(

@@ -55,7 +55,7 @@ final class Session {
     private int fencing;
 
     private final List<Runnable> awaitingFences = new ArrayList<>(0);
-    private final List<Runnable> awaitingQuiet = new ArrayList<>(0);
+    private final List<Runnable> awaitingIdle = new ArrayList<>(0);
     private boolean ended;
 
     /**
@@ -228,7 +228,7 @@ final class Session {
      * are fenced, and the initiator has acknowledged all statuses sent on the others (response
      * fence, section 4.2.2.4). Runs immediately if there is one connection.
      */
-    void whenTold(Connection by, Runnable then) {
+    void afterResponseFence(Connection by, Runnable then) {
         if (!target.rules().has(Rule.RESPONSE_FENCE)) {
             whenFenced(then);
             return;
@@ -432,8 +432,8 @@ final class Session {
         // otherwise its slot is freed on delivery
         task.connection().credit().forget(task);
         order.ended(task);
-        if (!awaitingQuiet.isEmpty()) {
-            shard.execute(this::onQuiet); // not before its status has been sent
+        if (!awaitingIdle.isEmpty()) {
+            shard.execute(this::onIdle); // not before its status has been sent
         }
     }
 
@@ -441,19 +441,19 @@ final class Session {
      * Runs the action when no command has I/O in flight; commands that wait for data from the
      * initiator do not count.
      */
-    void whenQuiet(Runnable then) {
-        awaitingQuiet.add(then);
-        onQuiet();
+    void whenIdle(Runnable then) {
+        awaitingIdle.add(then);
+        onIdle();
     }
 
-    private void onQuiet() {
+    private void onIdle() {
         for (Task task : tasks.values()) {
             if (task.isSubmitted()) {
                 return;
             }
         }
-        List<Runnable> all = List.copyOf(awaitingQuiet);
-        awaitingQuiet.clear();
+        List<Runnable> all = List.copyOf(awaitingIdle);
+        awaitingIdle.clear();
         all.forEach(Runnable::run);
     }
 
@@ -528,26 +528,27 @@ final class Session {
     private void onEvent(AssociationEvent event) {
         switch (event) {
             case AssociationEvent.VolumeReset(var volume, var reset) ->
-                    ifThere().onVolumeReset(volume, reset);
-            case AssociationEvent.PathsChanged(var volume) -> ifThere().onPathsChanged(volume);
-            case AssociationEvent.VolumesChanged() -> ifThere().onVolumesChanged();
+                    nexusOrNew().onVolumeReset(volume, reset);
+            case AssociationEvent.PathsChanged(var volume) -> nexusOrNew().onPathsChanged(volume);
+            case AssociationEvent.VolumesChanged() -> nexusOrNew().onVolumesChanged();
             case AssociationEvent.CapacityChanged(var volume) ->
-                    ifThere().onCapacityChanged(volume);
-            case AssociationEvent.RoomScarce() -> ifThere().onRoomScarce();
-            case AssociationEvent.RoomChanged() -> ifThere().onRoomChanged();
+                    nexusOrNew().onCapacityChanged(volume);
+            case AssociationEvent.SpaceLow() -> nexusOrNew().onSpaceLow();
+            case AssociationEvent.TotalCapacityChanged() -> nexusOrNew().onTotalCapacityChanged();
             case AssociationEvent.OwnerChoiceChanged(var volume) ->
-                    ifThere().onInquiryChanged(volume);
-            case AssociationEvent.CachingChanged(var volume) -> ifThere().onCachingChanged(volume);
+                    nexusOrNew().onInquiryChanged(volume);
+            case AssociationEvent.CachingChanged(var volume) ->
+                    nexusOrNew().onCachingChanged(volume);
             case AssociationEvent.ProtectionChanged(var volume) ->
-                    ifThere().onProtectionChanged(volume);
+                    nexusOrNew().onProtectionChanged(volume);
             case AssociationEvent.ReservationsChanged(var volume, var kind) ->
-                    ifThere().onReservationsChanged(volume, kind);
+                    nexusOrNew().onReservationsChanged(volume, kind);
             case AssociationEvent.MustClose(var reason) -> terminate(reason);
         }
     }
 
     /** Events can come before the association's own callback. */
-    private ScsiNexus ifThere() {
+    private ScsiNexus nexusOrNew() {
         ScsiNexus there = nexus;
         if (there == null) {
             there = newNexus();

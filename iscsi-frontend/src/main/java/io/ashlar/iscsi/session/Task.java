@@ -46,7 +46,7 @@ final class Task implements ScsiTask {
     private final Connection connection;
     private final ScsiCommandPdu command;
     private final long stamp;
-    private final long cameNanos;
+    private final long arrivalNanos;
 
     /** Expected Data Transfer Length, in either direction. */
     private final long expected;
@@ -93,7 +93,7 @@ final class Task implements ScsiTask {
      * Memory for unsolicited data, charged to the node's budget only: such data cannot wait, and
      * the command window bounds it.
      */
-    private long unasked;
+    private long unsolicitedBytes;
 
     /** The initiator's data is discarded, because there is no buffer or it is no longer needed. */
     private boolean isDiscarding;
@@ -108,14 +108,14 @@ final class Task implements ScsiTask {
     private boolean over;
 
     /** The status was sent, and the operation continues in the background. */
-    private boolean isBehind;
+    private boolean isBackground;
 
     Task(Connection connection, ScsiCommandPdu command, long stamp) {
         this.session = connection.session();
         this.connection = connection;
         this.command = command;
         this.stamp = stamp;
-        this.cameNanos = connection.host().nanos();
+        this.arrivalNanos = connection.host().nanos();
         this.expected =
                 command.read() || command.write()
                         ? Integer.toUnsignedLong(command.expectedDataTransferLength())
@@ -183,7 +183,7 @@ final class Task implements ScsiTask {
         }
         if (dataError == null
                 && session.nexus().hasUnit(command.lun())
-                && makeRoom(unsolicited ? unsolicitedMax : immediate)) {
+                && allocateBuffer(unsolicited ? unsolicitedMax : immediate)) {
             area.use(buffer, 0, sums);
         } else {
             isDiscarding = true;
@@ -195,7 +195,7 @@ final class Task implements ScsiTask {
      * Allocates one buffer for all the data if memory allows, otherwise for the unsolicited data
      * only.
      */
-    private boolean makeRoom(int bytes) {
+    private boolean allocateBuffer(int bytes) {
         int all = (int) Math.min(offeredBytes(), IoRequest.TRANSFER_BYTES_MAX);
         if (bytes < all && session.beginsAtOnce(command) && connection.credit().tryTake(all)) {
             if (session.memory().tryTake(all)) {
@@ -203,12 +203,12 @@ final class Task implements ScsiTask {
                 useBuffer(new byte[all]);
                 return true;
             }
-            connection.credit().giveBack(all);
+            connection.credit().release(all);
         }
         if (!session.memory().tryTake(bytes)) {
             return false;
         }
-        unasked = bytes;
+        unsolicitedBytes = bytes;
         useBuffer(new byte[bytes]);
         return true;
     }
@@ -336,7 +336,7 @@ final class Task implements ScsiTask {
             byte[] whole = new byte[wanted];
             System.arraycopy(buffer, 0, whole, 0, arrived);
             useBuffer(whole);
-            releaseUnasked();
+            releaseUnsolicited();
         }
         requested = Math.max(requested, arrived);
         while (requested < wanted
@@ -382,7 +382,7 @@ final class Task implements ScsiTask {
     }
 
     @Override
-    public boolean hasCompany() {
+    public boolean hasOtherTasks() {
         return session.taskCount() > 1;
     }
 
@@ -392,12 +392,12 @@ final class Task implements ScsiTask {
      */
     @Override
     public void reserve(int bytes, Runnable next) {
-        keepNoData();
+        discardData();
         take(bytes, next);
     }
 
     /** Discards the data received so far and any that follows. */
-    private void keepNoData() {
+    private void discardData() {
         if (buffer.length > 0) {
             isDiscarding = true;
             useBuffer(NONE);
@@ -410,22 +410,22 @@ final class Task implements ScsiTask {
     }
 
     private void releaseCredit() {
-        releaseUnasked();
+        releaseUnsolicited();
         long bytes = credit;
         credit = 0;
         if (bytes > 0) {
-            session.memory().giveBack(bytes);
+            session.memory().release(bytes);
         }
         connection
                 .credit()
-                .giveBack(bytes); // even for 0 bytes: tasks queued behind this one may proceed
+                .release(bytes); // even for 0 bytes: tasks queued behind this one may proceed
     }
 
-    private void releaseUnasked() {
-        long bytes = unasked;
+    private void releaseUnsolicited() {
+        long bytes = unsolicitedBytes;
         if (bytes > 0) {
-            unasked = 0;
-            session.memory().giveBack(bytes);
+            unsolicitedBytes = 0;
+            session.memory().release(bytes);
         }
     }
 
@@ -440,12 +440,12 @@ final class Task implements ScsiTask {
             return;
         }
         credit -= bytes;
-        connection.credit().giveBack(bytes);
+        connection.credit().release(bytes);
         noMemory();
     }
 
     private void noMemory() {
-        status(hasCompany() ? ScsiStatus.TASK_SET_FULL : ScsiStatus.BUSY);
+        status(hasOtherTasks() ? ScsiStatus.TASK_SET_FULL : ScsiStatus.BUSY);
     }
 
     @Override
@@ -456,7 +456,7 @@ final class Task implements ScsiTask {
         }
         // The volume must learn which statuses the host has received, or it would treat a second
         // command as the retry of one that another connection completed (ADR 9).
-        session.whenTold(
+        session.afterResponseFence(
                 connection,
                 () -> {
                     if (!over) {
@@ -468,7 +468,7 @@ final class Task implements ScsiTask {
 
     private void submitNow(IoRequest request, Consumer<IoResult> done) {
         if (request instanceof IoRequest.Write write) {
-            connection.host().awaited(write.volume(), cameNanos);
+            connection.host().awaited(write.volume(), arrivalNanos);
         }
         submitted =
                 connection
@@ -551,8 +551,8 @@ final class Task implements ScsiTask {
 
     @Override
     public void goodAhead() {
-        if (!over && !isBehind) {
-            isBehind = true;
+        if (!over && !isBackground) {
+            isBackground = true;
             session.toBackground(this);
             connection.respond(this, ScsiStatus.GOOD, Payload.EMPTY, transferBytes);
         }
@@ -607,7 +607,7 @@ final class Task implements ScsiTask {
 
     @Override
     public void abortedByOther() {
-        if (isBehind) {
+        if (isBackground) {
             abandon();
         } else if (session.nexus().hasTaskAborted(command.lun())) {
             status(ScsiStatus.TASK_ABORTED);
@@ -625,11 +625,11 @@ final class Task implements ScsiTask {
             // receive all unsolicited data before sending the status
             afterData = null;
             ending = how;
-            keepNoData();
+            discardData();
             return;
         }
         abandon();
-        if (!isBehind) {
+        if (!isBackground) {
             how.run();
         }
     }

@@ -135,21 +135,21 @@ final class TaskManagement {
             answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
             return;
         }
-        forAll(meantTasksFor(request), this::abort, () -> complete(request));
+        forAll(precedingTasks(request), this::abort, () -> complete(request));
     }
 
     /**
      * Whether the task was sent before the request: it arrived earlier on the same connection, or
      * has a lower CmdSN on another. Later tasks may already have arrived.
      */
-    private boolean isMeant(TaskManagementRequestPdu request, Task task) {
+    private boolean precedes(TaskManagementRequestPdu request, Task task) {
         return task.connection() == connection
                 || SerialNumber.isBefore(task.command().cmdSn(), request.cmdSn());
     }
 
-    private List<Task> meantTasksFor(TaskManagementRequestPdu request) {
+    private List<Task> precedingTasks(TaskManagementRequestPdu request) {
         return session.tasksFor(request.lun()).stream()
-                .filter(task -> isMeant(request, task))
+                .filter(task -> precedes(request, task))
                 .toList();
     }
 
@@ -159,7 +159,7 @@ final class TaskManagement {
      */
     private void abandonForReset(TaskManagementRequestPdu request, Predicate<Task> isCovered) {
         session.allWork().stream()
-                .filter(task -> isMeant(request, task) && isCovered.test(task))
+                .filter(task -> precedes(request, task) && isCovered.test(task))
                 .forEach(Task::abandon);
     }
 
@@ -213,7 +213,7 @@ final class TaskManagement {
             answer(request, TaskManagementResponsePdu.LUN_DOES_NOT_EXIST);
             return;
         }
-        meantTasksFor(request).forEach(Task::abandon);
+        precedingTasks(request).forEach(Task::abandon);
         if (session.rules().has(Rule.CLEAR_WAITS)) {
             session.association().clear(volume, () -> complete(request));
         } else {
@@ -303,7 +303,7 @@ final class TaskManagement {
 
     private void answer(
             TaskManagementRequestPdu request, int response, int additional, Runnable then) {
-        session.whenTold(
+        session.afterResponseFence(
                 connection,
                 () -> {
                     open--;

@@ -2,8 +2,8 @@ package io.ashlar.iscsi.transport;
 
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.iscsi.session.TargetContext;
+import io.ashlar.volume.transport.ConnectionSlots;
 import io.ashlar.volume.transport.FrontEndServer;
-import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -41,8 +41,8 @@ public final class IscsiServer {
                 new FrontEndServer.Protocol(
                         "iSCSI",
                         BACKLOG,
-                        new Places(connectionsMax, Math.max(1, connectionsMax * 3 / 4)),
-                        new Places(halfOpenMax, halfOpenPerSourceMax),
+                        new ConnectionSlots(connectionsMax, Math.max(1, connectionsMax * 3 / 4)),
+                        new ConnectionSlots(halfOpenMax, halfOpenPerSourceMax),
                         (_, onPastLogin) -> new Arrival(target, onPastLogin));
         return new IscsiServer(FrontEndServer.start(loops, addresses, protocol));
     }

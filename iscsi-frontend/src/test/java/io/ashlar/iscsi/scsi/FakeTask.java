@@ -141,7 +141,7 @@ class FakeTask implements ScsiTask {
     }
 
     @Override
-    public boolean hasCompany() {
+    public boolean hasOtherTasks() {
         return false;
     }
 

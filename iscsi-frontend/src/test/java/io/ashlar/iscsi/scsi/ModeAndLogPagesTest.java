@@ -139,12 +139,12 @@ final class ModeAndLogPagesTest {
     @Test
     void aThresholdThatWasReachedIsTold() {
         assertThat(hex(run("12 01 b2 00 ff 00").dataIn())).isEqualTo("00b20004" + "0fe40200");
-        nexus.onRoomScarce();
-        nexus.onRoomScarce();
+        nexus.onSpaceLow();
+        nexus.onSpaceLow();
         assertThat(hex(run("03 00 00 00 ff 00").dataIn()))
                 .isEqualTo("f00006" + "00000010" + "0a" + "00000000" + "3807" + "00000000");
         assertThat(run("00").outcome()).isEqualTo("good");
-        nexus.onRoomChanged();
+        nexus.onTotalCapacityChanged();
         assertThat(run("00").outcome()).isEqualTo("check 6/2a01");
     }
 

@@ -236,7 +236,7 @@ final class TokenCommandsTest {
                 FakeTask.of("83 10 00000000 00000007 %08x 00 00".formatted(list.length))
                         .lun(lun)
                         .offering(list)
-                        .answering(new IoResult.Kept(point(lun, false)));
+                        .answering(new IoResult.CopyPointTaken(point(lun, false)));
         nexus.start(task);
         return task;
     }

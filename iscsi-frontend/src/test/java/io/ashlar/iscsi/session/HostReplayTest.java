@@ -172,7 +172,7 @@ final class HostReplayTest {
         second.ready();
         assertThat(first.ask("12 01 b2 00 40 00", 64)).isEqualTo(GOOD);
         assertThat(first.read[4]).as("threshold exponent").isPositive();
-        volumes.tellAll(new AssociationEvent.RoomScarce());
+        volumes.tellAll(new AssociationEvent.SpaceLow());
         shard.run();
         assertThat(first.write(0, block(1))).isEqualTo("6/3807");
         assertThat(first.write(0, block(1))).isEqualTo(GOOD);

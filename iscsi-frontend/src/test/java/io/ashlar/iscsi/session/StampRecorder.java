@@ -17,7 +17,7 @@ import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.PathState;
 import io.ashlar.volume.Portal;
 import io.ashlar.volume.Reset;
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeInfo;
 import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.VolumeTotals;
@@ -60,8 +60,8 @@ final class StampRecorder implements VolumeService {
     }
 
     @Override
-    public Room room(VolumeId volume) {
-        return below.room(volume);
+    public SpaceEstimate space(VolumeId volume) {
+        return below.space(volume);
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class ControlStateMachine {
             case Command.SetAdminState c -> NodeRules.setAdminState(step, c);
             case Command.ReplaceNode c -> NodeRules.replace(step, c);
             case Command.SetNode c -> NodeRules.set(step, c);
-            case Command.ReturnNode c -> NodeRules.comeBack(step, c);
+            case Command.ReturnNode c -> NodeRules.returnNode(step, c);
             case Command.RemoveNode c -> NodeRules.remove(step, c);
             case Command.StartJob c -> JobRules.start(step, c);
             case Command.ChangeJob c -> JobRules.change(step, c);

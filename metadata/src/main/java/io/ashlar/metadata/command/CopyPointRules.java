@@ -24,7 +24,7 @@ final class CopyPointRules {
         if (volume.accessEpoch() != command.expectedAccessEpoch()) {
             return VolumeRules.staleEpoch(step, volume, command.expectedAccessEpoch());
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         if (refusal != null) {
             return refusal;
         }

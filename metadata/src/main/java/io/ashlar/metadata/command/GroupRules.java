@@ -256,7 +256,7 @@ final class GroupRules {
         return new PgConfig(
                 group.id(),
                 group.epoch() + 1,
-                group.leadEpoch(),
+                group.primaryEpoch(),
                 group.primary(),
                 members,
                 group.preferred(),

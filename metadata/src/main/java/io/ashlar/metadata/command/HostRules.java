@@ -283,7 +283,7 @@ final class HostRules {
                     Reason.EXISTS,
                     "volume " + volume.name() + ": " + taken + "; choose another LUN for it");
         }
-        return step.applied(state.withVolume(volume.shownAs(lun)), lun);
+        return step.applied(state.withVolume(volume.withAnyHostLun(lun)), lun);
     }
 
     /** Gives a new volume the lowest free LUN; if there is none, the volume is not created. */
@@ -312,7 +312,7 @@ final class HostRules {
                                 + volume.name()
                                 + " is not mapped to every host; 'ashlar volume show' tells who"
                                 + " sees it")
-                : step.applied(step.state().withVolume(volume.shownAs(-1)));
+                : step.applied(step.state().withVolume(volume.withAnyHostLun(-1)));
     }
 
     /** Describes one of a volume's mappings; null if it has none. */

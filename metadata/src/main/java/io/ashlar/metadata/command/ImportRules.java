@@ -29,7 +29,7 @@ final class ImportRules {
         if (volume.accessEpoch() != command.expectedAccessEpoch()) {
             return VolumeRules.staleEpoch(step, volume, command.expectedAccessEpoch());
         }
-        Result refusal = underWay(step, volume);
+        Result refusal = importInProgress(step, volume);
         if (refusal != null) {
             return refusal;
         }
@@ -53,7 +53,7 @@ final class ImportRules {
     }
 
     /** Why a volume cannot be changed otherwise now; null if it is not being imported. */
-    static @Nullable Result underWay(Step step, VolumeRecord volume) {
+    static @Nullable Result importInProgress(Step step, VolumeRecord volume) {
         return step.state().imports().running().containsKey(volume.id())
                 ? step.rejected(
                         Reason.IN_USE,
@@ -151,7 +151,7 @@ final class ImportRules {
         SnapshotRecord base = volume.layers().snapshots().get(running.base());
         VolumeLayers before =
                 running.isChecked() && base != null
-                        ? volume.layers().opened().showing(shown(volume, base))
+                        ? volume.layers().opened().onTopOf(shown(volume, base))
                         : volume.layers().opened(); // nothing was written
         return step.applied(
                 state.withVolume(volume.with(before))

@@ -145,7 +145,7 @@ final class JobRules {
                             + volume.name()
                             + " depends on no other volume or snapshot; there is nothing to copy");
         }
-        Result refusal = PoolMoveRules.underWay(step, volume);
+        Result refusal = PoolMoveRules.moveInProgress(step, volume);
         return refusal != null
                 ? refusal
                 : begin(step, kind, GroupSet.of(groups(step.state(), volume.pool())), stamp);
@@ -218,7 +218,7 @@ final class JobRules {
                             + job.index()
                             + "; judge again by the newest state");
         }
-        boolean goesByGroup = job.kind().goesByGroup();
+        boolean goesByGroup = job.kind().isPerGroup();
         if (command.done() < 0
                 || command.done() > command.total()
                 || command.note().length() > Limits.NOTE_MAX
@@ -256,7 +256,7 @@ final class JobRules {
         if (job == null) {
             return noJob(step, command.job());
         }
-        if (!job.isOpen() || !job.kind().goesByGroup() || job.kind() instanceof JobKind.MovePool) {
+        if (!job.isOpen() || !job.kind().isPerGroup() || job.kind() instanceof JobKind.MovePool) {
             return step.rejected(
                     Reason.STALE, "job " + job.id() + " is " + job.state() + ", or is no scrub");
         }
@@ -280,7 +280,7 @@ final class JobRules {
         if (kind instanceof JobKind.Flatten(var id, long since)) {
             VolumeRecord volume = state.volumes().get(id);
             if (volume != null && volume.layers().since() == since) {
-                return state.withVolume(volume.with(volume.layers().alone()));
+                return state.withVolume(volume.with(volume.layers().flattened()));
             }
         }
         return state;

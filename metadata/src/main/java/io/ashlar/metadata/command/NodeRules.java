@@ -143,7 +143,7 @@ final class NodeRules {
         return step.applied(state.withNode(node.withControllerRange(range.getAsInt())));
     }
 
-    static Result comeBack(Step step, Command.ReturnNode command) {
+    static Result returnNode(Step step, Command.ReturnNode command) {
         NodeRecord node = command.node();
         if (!step.state().nodes().containsKey(node.id())) {
             return step.rejected(

@@ -25,7 +25,7 @@ final class PoolMoveRules {
     private PoolMoveRules() {}
 
     /** Why no new clone may depend on the volume; null if it is not being moved. */
-    static @Nullable Result underWay(Step step, VolumeRecord volume) {
+    static @Nullable Result moveInProgress(Step step, VolumeRecord volume) {
         return PoolMoves.of(step.state(), volume.id())
                 .map(job ->
                         step.rejected(
@@ -73,7 +73,7 @@ final class PoolMoveRules {
                             + clone
                             + "', and delete its snapshots");
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         if (refusal != null) {
             return refusal;
         }
@@ -102,7 +102,7 @@ final class PoolMoveRules {
                 .filter(job ->
                         job.isRunning()
                                 && job.kind() instanceof MovePool former
-                                && !PoolMoves.isUnderWay(state, former))
+                                && !PoolMoves.isInProgress(state, former))
                 .map(job -> job.ended(JobRecord.State.DONE, "", stamp, step.index()))
                 .map(ended -> new Step(state.withJobs(state.jobs().with(ended)), step.index()))
                 .orElse(step);
@@ -150,7 +150,8 @@ final class PoolMoveRules {
     private static ControlState round(Step step, ControlState state, JobRecord job, MovePool move) {
         long due = move.due(VolumeRules.present(state, move.volume()));
         GroupSet left = due == 0 ? GroupSet.EMPTY : groups(state, move.pool());
-        return state.withJobs(state.jobs().with(job.rounded(move.toCopy(due), left, step.index())));
+        return state.withJobs(
+                state.jobs().with(job.withRound(move.toCopy(due), left, step.index())));
     }
 
     /** A group of the new pool has copied a layer. */

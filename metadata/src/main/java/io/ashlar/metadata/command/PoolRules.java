@@ -159,7 +159,7 @@ final class PoolRules {
             return notFound(step, command.pool());
         }
         for (VolumeRecord volume : state.volumes().values()) {
-            if (PoolMoves.mayLieIn(state, volume, pool.id())) {
+            if (PoolMoves.mayBeIn(state, volume, pool.id())) {
                 String remedy =
                         volume.isTrashed()
                                 ? "is in the trash; delete it permanently with 'ashlar"
@@ -227,7 +227,7 @@ final class PoolRules {
                         new PgConfig(
                                 group.id(),
                                 group.epoch(),
-                                group.leadEpoch(),
+                                group.primaryEpoch(),
                                 group.primary(),
                                 group.members(),
                                 command.wanted().primary(),

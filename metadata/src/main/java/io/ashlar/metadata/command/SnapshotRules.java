@@ -55,7 +55,7 @@ final class SnapshotRules {
             if (volume.accessEpoch() != part.expectedAccessEpoch()) {
                 return VolumeRules.staleEpoch(step, volume, part.expectedAccessEpoch());
             }
-            Result refusal = ImportRules.underWay(step, volume);
+            Result refusal = ImportRules.importInProgress(step, volume);
             if (refusal == null) {
                 refusal = refusal(step, volume, command.name(), command.volumes().size());
             }
@@ -241,10 +241,10 @@ final class SnapshotRules {
         if (clone.isTrashed()) {
             return ", which is in the trash; purge it first";
         }
-        if (!ControlState.restsOn(clone.layers().below(), volume, layer)) {
+        if (!ControlState.dependsOn(clone.layers().below(), volume, layer)) {
             // The clone was flattened, but has snapshots from before that.
             return clone.layers().snapshots().values().stream()
-                    .filter(snapshot -> ControlState.restsOn(snapshot.below(), volume, layer))
+                    .filter(snapshot -> ControlState.dependsOn(snapshot.below(), volume, layer))
                     .findFirst()
                     .map(snapshot ->
                             "'s snapshot "
@@ -283,7 +283,7 @@ final class SnapshotRules {
                     Reason.INVALID,
                     "snapshot " + Names.quoted(command.safetyName()) + ": " + Names.NAME_RULE);
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         if (refusal == null) {
             refusal = refusal(step, volume, command.safetyName(), 1);
         }
@@ -320,7 +320,7 @@ final class SnapshotRules {
                             + command.expectedLayer()
                             + " any more; look at it again");
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         return refusal != null
                 ? refusal
                 : step.applied(step.state().withVolume(volume.with(volume.layers().formatted())));
@@ -361,7 +361,7 @@ final class SnapshotRules {
         }
         Result refusal = VolumeRules.nameRefusal(step, command.name());
         if (refusal == null) {
-            refusal = PoolMoveRules.underWay(step, source);
+            refusal = PoolMoveRules.moveInProgress(step, source);
         }
         if (refusal == null) {
             refusal = VolumeRules.tooMany(step);

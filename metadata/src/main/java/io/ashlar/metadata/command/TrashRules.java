@@ -38,7 +38,8 @@ final class TrashRules {
             return refusal;
         }
         Trashed trashed = trashed(state, volume, command.millis());
-        VolumeRecord hidden = volume.shownAs(-1).with(volume.traits().with(Optional.of(trashed)));
+        VolumeRecord hidden =
+                volume.withAnyHostLun(-1).with(volume.traits().with(Optional.of(trashed)));
         return step.applied(withoutMappings(state, volume).withVolume(hidden));
     }
 
@@ -63,7 +64,7 @@ final class TrashRules {
                         && HostRules.takenForAny(state, trashed.anyHostLun()) == null;
         VolumeRecord back =
                 volume.named(command.name())
-                        .shownAs(isFree ? trashed.anyHostLun() : -1)
+                        .withAnyHostLun(isFree ? trashed.anyHostLun() : -1)
                         .with(volume.traits().with(Optional.empty()));
         ControlState next = state.withVolume(back);
         // Each former mapping is restored with the same LUN, or not at all.

@@ -312,7 +312,7 @@ public final class VolumeRules {
                 step.state()
                         .withVolume(
                                 smaller.with(
-                                        next.showing(
+                                        next.onTopOf(
                                                 smaller.within(
                                                         volume.layers().layers(volume.id()))))));
     }
@@ -335,9 +335,9 @@ public final class VolumeRules {
                             + volume.name()
                             + " has durability sync already; there is nothing to do");
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         if (refusal == null) {
-            refusal = PoolMoveRules.underWay(step, volume);
+            refusal = PoolMoveRules.moveInProgress(step, volume);
         }
         return refusal != null
                 ? refusal
@@ -371,9 +371,9 @@ public final class VolumeRules {
                     Reason.INVALID,
                     "snapshot " + Names.quoted(command.keep()) + ": " + Names.NAME_RULE);
         }
-        Result refusal = ImportRules.underWay(step, volume);
+        Result refusal = ImportRules.importInProgress(step, volume);
         if (refusal == null) {
-            refusal = PoolMoveRules.underWay(step, volume);
+            refusal = PoolMoveRules.moveInProgress(step, volume);
         }
         if (refusal == null && !command.keep().isEmpty()) {
             refusal = SnapshotRules.refusal(step, volume, command.keep(), 1);

@@ -5,7 +5,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.Hearing;
+import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.command.Command;
@@ -47,10 +47,10 @@ public final class ControlLoop {
     private final NodeId self;
     private final LongSupplier wallMillis;
     private final Duration tick;
-    private final PlacementController steward;
+    private final PlacementController controller;
     private boolean wasLeader;
     private boolean ended;
-    private int undecided;
+    private int pending;
 
     /**
      * @param self the node that it runs on
@@ -80,7 +80,7 @@ public final class ControlLoop {
         this.links = links;
         this.mover = mover;
         this.tick = tick;
-        this.steward = new PlacementController(rules, metadata::hasMovableVote);
+        this.controller = new PlacementController(rules, metadata::hasMovableVote);
     }
 
     /** A mover that takes ownership without asking the former owner, as after its failure. */
@@ -105,22 +105,22 @@ public final class ControlLoop {
         }
         boolean isLeader = metadata.isLeader();
         if (isLeader && !wasLeader) {
-            steward.restart();
+            controller.restart();
         }
         wasLeader = isLeader;
-        if (isLeader && undecided == 0 && !Hearing.isDeaf(metadata, self, hears)) {
-            look();
+        if (isLeader && pending == 0 && !Isolation.isIsolated(metadata, self, hears)) {
+            plan();
         }
         shard.schedule(tick.toNanos(), this::tick);
     }
 
-    private void look() {
+    private void plan() {
         ControlState state = metadata.state();
         JobStamp stamp = new JobStamp(self, wallMillis.getAsLong(), false);
         PlacementController.Plan plan =
-                steward.step(state, this::isFit, links.get(), clock.nanos(), stamp);
+                controller.step(state, this::isFit, links.get(), clock.nanos(), stamp);
         for (Command job : plan.jobs()) {
-            undecided++;
+            pending++;
             if (job instanceof Command.PurgeVolume purge) {
                 purge(state, purge, stamp.millis());
             } else {
@@ -128,7 +128,7 @@ public final class ControlLoop {
             }
         }
         for (Command.RetargetGroup retarget : plan.retargets()) {
-            undecided++;
+            pending++;
             metadata.submit(
                     retarget,
                     shard,
@@ -177,7 +177,7 @@ public final class ControlLoop {
         VolumeRecord volume = state.volumes().get(id);
         NodeRecord node = state.nodes().get(to);
         if (volume != null && node != null) {
-            undecided++;
+            pending++;
             mover.move(volume, node, problem -> onEnd(id + " to " + to, problem));
         }
     }
@@ -194,7 +194,7 @@ public final class ControlLoop {
 
     private void onEnd(String what, String problem) {
         assert shard.isCurrent();
-        undecided--;
+        pending--;
         if (!problem.isEmpty()) {
             LOG.info("{}: {}", what, problem);
         }

@@ -47,8 +47,8 @@ public final class PlacementController {
 
     private final HealingRules rules;
     private final Predicate<NodeId> votes;
-    private final Silence silence = new Silence();
-    private final Returns returns = new Returns();
+    private final Downtime silence = new Downtime();
+    private final ReturningNodes returns = new ReturningNodes();
     private final CopyPointTimes copyPoints = new CopyPointTimes();
     private final TrashTimes trashTimes = new TrashTimes();
 
@@ -95,7 +95,7 @@ public final class PlacementController {
             Links known,
             long nowNanos,
             JobStamp stamp) {
-        Links links = rules.has(Rule.LINKED_LEADS) ? known : Links.WHOLE;
+        Links links = rules.has(Rule.LINKED_LEADS) ? known : Links.INTACT;
         Situation situation = situation(state, hears, nowNanos);
         Moves moves = new Moves(situation);
         for (Pool pool : state.pools().values()) {
@@ -103,7 +103,7 @@ public final class PlacementController {
                     .forEach(moves::take);
         }
         List<Command> commands =
-                new ArrayList<>(JobKeeper.step(situation, moves.uneven, votes, stamp));
+                new ArrayList<>(JobController.step(situation, moves.uneven, votes, stamp));
         if (!state.recovery().isOpen()) {
             commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
         }
@@ -112,8 +112,8 @@ public final class PlacementController {
     }
 
     private Situation situation(ControlState state, Predicate<ProcessId> hears, long nowNanos) {
-        Silence.Absent absent = silence.look(state, hears, nowNanos);
-        SortedSet<NodeId> back = returns.look(state, absent.silent(), nowNanos);
+        Downtime.Absent absent = silence.update(state, hears, nowNanos);
+        SortedSet<NodeId> back = returns.update(state, absent.silent(), nowNanos);
         return Situation.of(state, absent.silent(), absent.away(), back, rules);
     }
 
@@ -234,7 +234,7 @@ public final class PlacementController {
         for (NodeRecord node : state.nodes().values()) {
             if (node.adminState() == AdminState.ACTIVE
                     && !silent.contains(node.id())
-                    && !links.givesWay(node.id())
+                    && !links.yields(node.id())
                     && (best == null
                             || owned.getOrDefault(node.id(), 0) < owned.getOrDefault(best, 0))) {
                 best = node.id();

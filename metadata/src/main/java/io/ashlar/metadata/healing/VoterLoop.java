@@ -4,7 +4,7 @@ import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.Hearing;
+import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataServer;
 import io.ashlar.metadata.engine.EngineStatus;
 import io.ashlar.metadata.engine.Voter;
@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * On the Raft leader, applies the voter changes that {@link Votes} plans and the leadership
- * transfers that {@link DeafLead} asks for. Also removes a node from the Raft group. Owned by one
- * shard, except for {@link #takeOut}.
+ * transfers that {@link IsolatedLeader} asks for. Also removes a node from the Raft group. Owned by
+ * one shard, except for {@link #remove}.
  */
 public final class VoterLoop {
     private static final Logger LOG = LoggerFactory.getLogger(VoterLoop.class);
@@ -32,7 +32,7 @@ public final class VoterLoop {
     private static final Duration TICK = Duration.ofMillis(500);
 
     /** Ticks between checks of the voters, long enough for a change to complete. */
-    private static final int TICKS_PER_LOOK = 10;
+    private static final int TICKS_PER_CHECK = 10;
 
     private final Clock clock;
     private final Shard shard;
@@ -40,13 +40,13 @@ public final class VoterLoop {
     private final NodeId self;
     private final Predicate<ProcessId> hears;
     private final Supplier<Links> links;
-    private final Silence silence = new Silence();
-    private final DeafLead deafLead;
-    private final DeafLead cutOffLead;
+    private final Downtime silence = new Downtime();
+    private final IsolatedLeader isolated;
+    private final IsolatedLeader cutOff;
     private int ticks;
     private boolean wasLeader;
     private boolean ended;
-    private boolean undecided;
+    private boolean isChangePending;
 
     /**
      * @param hears whether a process has responded recently
@@ -65,8 +65,8 @@ public final class VoterLoop {
         this.self = self;
         this.hears = hears;
         this.links = links;
-        this.deafLead = new DeafLead(self);
-        this.cutOffLead = new DeafLead(self);
+        this.isolated = new IsolatedLeader(self);
+        this.cutOff = new IsolatedLeader(self);
     }
 
     /** Starts the loop; call once, from any thread. Running the result stops it. */
@@ -85,20 +85,20 @@ public final class VoterLoop {
             silence.restart();
         }
         wasLeader = isLeader;
-        giveUpDeafLead(isLeader);
-        giveUpCutOffLead(isLeader);
-        if (++ticks % TICKS_PER_LOOK == 0 && isLeader) {
-            look();
+        transferIfIsolated(isLeader);
+        transferIfCutOff(isLeader);
+        if (++ticks % TICKS_PER_CHECK == 0 && isLeader) {
+            checkVoters();
         }
         shard.schedule(TICK.toNanos(), this::tick);
     }
 
-    private void giveUpDeafLead(boolean isLeader) {
-        if (undecided) {
+    private void transferIfIsolated(boolean isLeader) {
+        if (isChangePending) {
             return;
         }
-        boolean isDeaf = Hearing.isDeaf(server.client(), self, hears);
-        deafLead.look(server.client().voters(), isLeader, isDeaf, clock.nanos())
+        boolean isDeaf = Isolation.isIsolated(server.client(), self, hears);
+        isolated.check(server.client().voters(), isLeader, isDeaf, clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
                             "{} leads the control plane, but hears no majority of its voters: it"
@@ -114,8 +114,8 @@ public final class VoterLoop {
      * A node that cannot reach the leader can change nothing, so prefer a leader that reaches more
      * nodes.
      */
-    private void giveUpCutOffLead(boolean isLeader) {
-        if (undecided) {
+    private void transferIfCutOff(boolean isLeader) {
+        if (isChangePending) {
             return;
         }
         Links known = links.get();
@@ -124,8 +124,7 @@ public final class VoterLoop {
                 server.client().voters().stream()
                         .filter(voter -> known.missing(voter).size() < broken)
                         .toList();
-        cutOffLead
-                .look(better, isLeader, !better.isEmpty(), clock.nanos())
+        cutOff.check(better, isLeader, !better.isEmpty(), clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
                             "{} leads the control plane, but does not reach {}: it hands over to"
@@ -137,16 +136,18 @@ public final class VoterLoop {
                 });
     }
 
-    private void look() {
+    private void checkVoters() {
         ControlState state = server.client().state();
-        Silence.Absent absent =
-                silence.look(
+        Downtime.Absent absent =
+                silence.update(
                         state,
                         process ->
                                 hears.test(process) && server.client().isFollowing(process.node()),
                         clock.nanos());
         List<Voter> voters = server.status().voters();
-        if (undecided || voters.isEmpty() || Hearing.isDeaf(server.client(), self, hears)) {
+        if (isChangePending
+                || voters.isEmpty()
+                || Isolation.isIsolated(server.client(), self, hears)) {
             return;
         }
         switch (Votes.next(state, voters, self, absent)) {
@@ -163,10 +164,10 @@ public final class VoterLoop {
     }
 
     private void await(String what, CompletableFuture<Void> change) {
-        undecided = true;
+        isChangePending = true;
         change.whenComplete((_, error) ->
                 shard.execute(() -> {
-                    undecided = false;
+                    isChangePending = false;
                     if (error != null) {
                         LOG.info("{}: {}", what, error.toString());
                     }
@@ -177,7 +178,7 @@ public final class VoterLoop {
      * Removes a node from the Raft group and moves its vote to another. Works on any node, from any
      * thread. Fails with an {@link IllegalStateException} if there is none to take it.
      */
-    public CompletableFuture<Void> takeOut(NodeId node) {
+    public CompletableFuture<Void> remove(NodeId node) {
         ControlState state = server.client().state();
         EngineStatus status = server.status();
         TreeSet<NodeId> silent = new TreeSet<>();

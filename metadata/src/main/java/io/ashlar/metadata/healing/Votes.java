@@ -50,8 +50,8 @@ public final class Votes {
      * @param absent the unresponsive nodes, and those that are away long enough to lose their vote
      */
     public static Step next(
-            ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
-        List<NodeRecord> heirs = heirs(state, voters, absent.silent());
+            ControlState state, List<Voter> voters, NodeId leader, Downtime.Absent absent) {
+        List<NodeRecord> candidates = candidates(state, voters, absent.silent());
         List<NodeId> leaving = leaving(state, voters, leader, absent);
         int wanted = wanted(state, voters);
         if (voters.size() > wanted) {
@@ -62,31 +62,32 @@ public final class Votes {
                     leaving,
                     absent.silent());
         }
-        if (heirs.isEmpty()) {
+        if (candidates.isEmpty()) {
             List<NodeId> drained =
-                    leaving.stream().filter(node -> goesWithoutHeir(state, node)).toList();
+                    leaving.stream().filter(node -> leavesWithoutSuccessor(state, node)).toList();
             return removeFirst(drained, voters, leader, leaving, absent.silent());
         }
         if (!leaving.isEmpty()) {
             NodeId gone = leaving.getFirst();
-            NodeRecord heir =
-                    heirs.stream()
-                            .filter(node -> namedHeir(state, gone).equals(Optional.of(node.id())))
+            NodeRecord successor =
+                    candidates.stream()
+                            .filter(node ->
+                                    namedSuccessor(state, gone).equals(Optional.of(node.id())))
                             .findFirst()
-                            .orElseGet(() -> best(state, others(voters, gone), heirs));
+                            .orElseGet(() -> best(state, others(voters, gone), candidates));
             if (voters.size() <= 2) {
                 // Ratis refuses to replace half of the voters at once.
-                return new Step.Change(with(voters, heir));
+                return new Step.Change(with(voters, successor));
             }
             return gone.equals(leader)
                     ? handOver(voters, leader, leaving, absent.silent())
-                    : new Step.Change(with(others(voters, gone), heir));
+                    : new Step.Change(with(others(voters, gone), successor));
         }
         // An even number is left where a voter has given up its vote in order to rejoin.
-        if (voters.size() < wanted && (voters.size() % 2 == 0 || heirs.size() >= 2)) {
-            return new Step.Change(with(voters, best(state, voters, heirs)));
+        if (voters.size() < wanted && (voters.size() % 2 == 0 || candidates.size() >= 2)) {
+            return new Step.Change(with(voters, best(state, voters, candidates)));
         }
-        return spread(state, voters, heirs, leader);
+        return spread(state, voters, candidates, leader);
     }
 
     /**
@@ -96,16 +97,18 @@ public final class Votes {
     public static Optional<List<Voter>> without(
             ControlState state, List<Voter> voters, NodeId node, Set<NodeId> silent) {
         List<Voter> others = others(voters, node);
-        List<NodeRecord> heirs =
-                heirs(state, voters, silent).stream().filter(n -> !n.id().equals(node)).toList();
+        List<NodeRecord> candidates =
+                candidates(state, voters, silent).stream()
+                        .filter(n -> !n.id().equals(node))
+                        .toList();
         if (others.size() == voters.size()) {
             return Optional.of(voters);
         }
-        if (heirs.isEmpty()) {
+        if (candidates.isEmpty()) {
             boolean isEnough = others.size() >= WANTED || isDraining(state, node);
             return Optional.of(others).filter(rest -> isEnough && hasMajority(rest, silent));
         }
-        return Optional.of(with(others, best(state, others, heirs)));
+        return Optional.of(with(others, best(state, others, candidates)));
     }
 
     /**
@@ -113,7 +116,7 @@ public final class Votes {
      * with a named replacement. The leader is last among equals, because it must hand over first.
      */
     private static List<NodeId> leaving(
-            ControlState state, List<Voter> voters, NodeId leader, Silence.Absent absent) {
+            ControlState state, List<Voter> voters, NodeId leader, Downtime.Absent absent) {
         return voters.stream()
                 .map(Voter::node)
                 .filter(node ->
@@ -122,7 +125,7 @@ public final class Votes {
                                 || (absent.silent().contains(node) && isRebuilt(state, node)))
                 .sorted(
                         Comparator.comparing((NodeId node) -> !absent.silent().contains(node))
-                                .thenComparing(node -> namedHeir(state, node).isEmpty())
+                                .thenComparing(node -> namedSuccessor(state, node).isEmpty())
                                 .thenComparing(leader::equals))
                 .toList();
     }
@@ -163,7 +166,7 @@ public final class Votes {
                 .isPresent();
     }
 
-    private static Optional<NodeId> namedHeir(ControlState state, NodeId node) {
+    private static Optional<NodeId> namedSuccessor(ControlState state, NodeId node) {
         return Optional.ofNullable(state.nodes().get(node))
                 .flatMap(record -> record.settings().heir());
     }
@@ -172,7 +175,7 @@ public final class Votes {
      * Whether a vote is given up although no node can take it. That costs redundancy, so it waits
      * until the drain has emptied the node. Two nodes have no redundancy to lose.
      */
-    private static boolean goesWithoutHeir(ControlState state, NodeId node) {
+    private static boolean leavesWithoutSuccessor(ControlState state, NodeId node) {
         return isDraining(state, node)
                 && (state.nodes().size() == 2
                         || state.placementGroups().values().stream()
@@ -184,7 +187,7 @@ public final class Votes {
     }
 
     /** Nodes that could be given a vote, by id. */
-    private static List<NodeRecord> heirs(
+    private static List<NodeRecord> candidates(
             ControlState state, List<Voter> voters, Set<NodeId> silent) {
         return state.nodes().values().stream()
                 .filter(node -> node.adminState() == AdminState.ACTIVE)
@@ -195,7 +198,7 @@ public final class Votes {
 
     /** Two voters in one failure domain are one too many while another domain has none. */
     private static Step spread(
-            ControlState state, List<Voter> voters, List<NodeRecord> heirs, NodeId leader) {
+            ControlState state, List<Voter> voters, List<NodeRecord> candidates, NodeId leader) {
         TreeSet<String> domains = new TreeSet<>();
         List<Voter> leaderFirst = new ArrayList<>(voters);
         leaderFirst.sort(
@@ -203,11 +206,11 @@ public final class Votes {
         for (Voter voter : leaderFirst) {
             String domain = domain(state, voter.node());
             List<Voter> others = others(voters, voter.node());
-            NodeRecord heir = best(state, others, heirs);
+            NodeRecord successor = best(state, others, candidates);
             if (domain != null
                     && !domains.add(domain)
-                    && !domains(state, voters).contains(heir.failureDomain())) {
-                return new Step.Change(with(others, heir));
+                    && !domains(state, voters).contains(successor.failureDomain())) {
+                return new Step.Change(with(others, successor));
             }
         }
         return new Step.Keep();
@@ -247,12 +250,13 @@ public final class Votes {
     }
 
     /** The first of these non-voters in a failure domain without a voter, or else the first. */
-    private static NodeRecord best(ControlState state, List<Voter> others, List<NodeRecord> heirs) {
+    private static NodeRecord best(
+            ControlState state, List<Voter> others, List<NodeRecord> candidates) {
         TreeSet<String> taken = domains(state, others);
-        return heirs.stream()
-                .filter(heir -> !taken.contains(heir.failureDomain()))
+        return candidates.stream()
+                .filter(successor -> !taken.contains(successor.failureDomain()))
                 .findFirst()
-                .orElse(heirs.getFirst());
+                .orElse(candidates.getFirst());
     }
 
     private static TreeSet<String> domains(ControlState state, List<Voter> voters) {

@@ -30,7 +30,7 @@ public final class Links {
     }
 
     /** No link is broken. */
-    public static final Links WHOLE =
+    public static final Links INTACT =
             new Links(Collections.emptySortedSet(), Collections.emptySortedSet());
 
     private final SortedSet<Link> lost;
@@ -38,16 +38,16 @@ public final class Links {
     /** For each node, the peers to or from which a link is broken. */
     private final SortedMap<NodeId, SortedSet<NodeId>> missing = new TreeMap<>();
 
-    private final SortedSet<NodeId> givingWay = new TreeSet<>();
+    private final SortedSet<NodeId> yielding = new TreeSet<>();
 
     /**
      * @param lost broken directions
-     * @param mended directions that work again, but not yet for long enough to be trusted
+     * @param recovered directions that work again, but not yet for long enough to be trusted
      */
-    public Links(Collection<Link> lost, Collection<Link> mended) {
+    public Links(Collection<Link> lost, Collection<Link> recovered) {
         this.lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
         lost.forEach(this::note);
-        mended.forEach(this::note);
+        recovered.forEach(this::note);
         decide();
     }
 
@@ -75,7 +75,7 @@ public final class Links {
             if (worst == null) {
                 return;
             }
-            givingWay.add(worst);
+            yielding.add(worst);
             left.remove(worst);
             for (TreeSet<NodeId> others : left.values()) {
                 others.remove(worst);
@@ -83,7 +83,7 @@ public final class Links {
         }
     }
 
-    public boolean areWhole() {
+    public boolean areIntact() {
         return missing.isEmpty();
     }
 
@@ -93,8 +93,8 @@ public final class Links {
     }
 
     /** Whether a node should be neither primary nor owner where another node can be. */
-    public boolean givesWay(NodeId node) {
-        return givingWay.contains(node);
+    public boolean yields(NodeId node) {
+        return yielding.contains(node);
     }
 
     /** The peers to or from which a node's link is broken. */
@@ -109,7 +109,7 @@ public final class Links {
      */
     SortedSet<NodeId> leaders(SortedSet<NodeId> candidates, SortedSet<NodeId> replicas) {
         TreeSet<NodeId> staying = new TreeSet<>(candidates);
-        staying.removeAll(givingWay);
+        staying.removeAll(yielding);
         if (staying.isEmpty()) {
             return candidates;
         }
@@ -123,9 +123,9 @@ public final class Links {
      * reach, whose host paths would fail, plus the groups of which such a node is primary, plus one
      * if it yields. Zero while its links are intact.
      */
-    public int hindrance(NodeId node, int pool, ControlState state) {
+    public int penalty(NodeId node, int pool, ControlState state) {
         SortedSet<NodeId> others = missing(node);
-        int count = others.size() + (givesWay(node) ? 1 : 0);
+        int count = others.size() + (yields(node) ? 1 : 0);
         if (!others.isEmpty()) {
             for (PgConfig group :
                     state.placementGroups()
@@ -139,6 +139,6 @@ public final class Links {
 
     @Override
     public String toString() {
-        return areWhole() ? "whole" : "lost " + lost + ", " + givingWay + " give way";
+        return areIntact() ? "whole" : "lost " + lost + ", " + yielding + " give way";
     }
 }

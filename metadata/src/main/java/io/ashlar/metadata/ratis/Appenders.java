@@ -12,7 +12,7 @@ import org.apache.ratis.server.leader.LogAppender;
  */
 final class Appenders {
     private final Set<LogAppender> running = ConcurrentHashMap.newKeySet();
-    private final LeadConfirmations lead = new LeadConfirmations(running);
+    private final LeadershipCheck lead = new LeadershipCheck(running);
 
     /** Adds this to a server's parameters, which hand it to the factory. */
     Parameters addTo(Parameters parameters) {
@@ -43,7 +43,7 @@ final class Appenders {
     }
 
     /** The leadership check that precedes every read. */
-    LeadConfirmations lead() {
+    LeadershipCheck lead() {
         return lead;
     }
 

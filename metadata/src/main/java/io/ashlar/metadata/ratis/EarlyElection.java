@@ -52,7 +52,7 @@ final class EarlyElection {
     }
 
     /** Call often; requests pre-votes when it is this follower's turn. */
-    void look() {
+    void check() {
         DivisionInfo info = division.getInfo();
         RaftPeerId leader = info.getLeaderId();
         if (isAsking.get() || !info.isFollower() || leader == null) {
@@ -114,7 +114,7 @@ final class EarlyElection {
                     .name("metadata-prevote-" + other)
                     .start(() -> {
                         if (isGranted(other, term, last) && votes.incrementAndGet() == majority) {
-                            stand(leader, last);
+                            startElection(leader, last);
                         }
                         if (open.decrementAndGet() == 0) {
                             isAsking.set(false);
@@ -145,7 +145,7 @@ final class EarlyElection {
      * Starts the election as if the leader had transferred leadership; rejected if the leader has
      * changed.
      */
-    private void stand(RaftPeerId leader, TermIndex last) {
+    private void startElection(RaftPeerId leader, TermIndex last) {
         LOG.info("{} is silent, {} starts an election", leader, server.getId());
         try {
             server.startLeaderElection(

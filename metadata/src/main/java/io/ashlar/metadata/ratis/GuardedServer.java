@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A proxy for Ratis's server, for requests from other nodes: append replies pass {@link
- * AppendGuard}, and a read index waits for {@link LeadConfirmations}.
+ * AppendGuard}, and a read index waits for {@link LeadershipCheck}.
  */
 final class GuardedServer implements InvocationHandler {
     private final RaftServer server;
     private final AppendGuard appends;
-    private final LeadConfirmations lead;
+    private final LeadershipCheck lead;
     private final LongConsumer leaderCommits;
 
-    private GuardedServer(RaftServer server, LeadConfirmations lead, LongConsumer leaderCommits) {
+    private GuardedServer(RaftServer server, LeadershipCheck lead, LongConsumer leaderCommits) {
         this.server = server;
         this.appends = new AppendGuard(server);
         this.lead = lead;
@@ -40,8 +40,7 @@ final class GuardedServer implements InvocationHandler {
     /**
      * @param leaderCommits gets the commit indexes in each append, even if its entries do not fit
      */
-    static RaftServer around(
-            RaftServer server, LeadConfirmations lead, LongConsumer leaderCommits) {
+    static RaftServer around(RaftServer server, LeadershipCheck lead, LongConsumer leaderCommits) {
         return (RaftServer)
                 Proxy.newProxyInstance(
                         RaftServer.class.getClassLoader(),

@@ -34,7 +34,7 @@ final class PromptAppender extends GrpcLogAppender {
     private final Appenders appenders;
 
     /** The newest commit index sent to the follower. Used by the appender's own thread. */
-    private long toldIndex = RaftLog.INVALID_LOG_INDEX;
+    private long sentCommitIndex = RaftLog.INVALID_LOG_INDEX;
 
     /** A read waits for the answer to a request with this number or a later one. */
     private final AtomicLong awaitedCall = new AtomicLong(-1);
@@ -44,7 +44,7 @@ final class PromptAppender extends GrpcLogAppender {
             LeaderState leaderState,
             FollowerInfo follower,
             Appenders appenders) {
-        super(server, new ListenedTo(leaderState, appenders.lead()), follower);
+        super(server, new ObservedState(leaderState, appenders.lead()), follower);
         this.appenders = appenders;
     }
 
@@ -64,7 +64,7 @@ final class PromptAppender extends GrpcLogAppender {
      * Wraps the leader's state, and also passes every reply to the pending leadership
      * confirmations.
      */
-    private record ListenedTo(LeaderState state, LeadConfirmations lead) implements LeaderState {
+    private record ObservedState(LeaderState state, LeadershipCheck lead) implements LeaderState {
         @Override
         public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
             lead.onReply(appender, reply);
@@ -127,11 +127,11 @@ final class PromptAppender extends GrpcLogAppender {
     }
 
     /** While entries are in flight a heartbeat adds nothing; their reply wakes this appender. */
-    private boolean hasNews() {
-        return committedThere() > toldIndex && !hasPendingDataRequests();
+    private boolean hasNewCommit() {
+        return committedThere() > sentCommitIndex && !hasPendingDataRequests();
     }
 
-    /** Called only by {@link LeadConfirmations}, for the first call id whose reply counts. */
+    /** Called only by {@link LeadershipCheck}, for the first call id whose reply counts. */
     @Override
     public long getCallId() {
         long next = super.getCallId();
@@ -146,17 +146,18 @@ final class PromptAppender extends GrpcLogAppender {
 
     @Override
     public boolean shouldSendAppendEntries() {
-        return hasNews() || isAwaited() || super.shouldSendAppendEntries();
+        return hasNewCommit() || isAwaited() || super.shouldSendAppendEntries();
     }
 
     @Override
     public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        boolean hasNews = hasNews();
-        if (hasNews) {
-            toldIndex = committedThere(); // once per commit, or heartbeats would starve the entries
+        boolean hasNewCommit = hasNewCommit();
+        if (hasNewCommit) {
+            sentCommitIndex =
+                    committedThere(); // once per commit, or heartbeats would starve the entries
         }
         boolean isAwaited = awaitedCall.get() >= callId;
-        return super.newAppendEntriesRequest(callId, heartbeat || hasNews || isAwaited);
+        return super.newAppendEntriesRequest(callId, heartbeat || hasNewCommit || isAwaited);
     }
 }

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The consensus engine, built on Apache Ratis. The leader proposes entries locally; other nodes
  * forward them. A read barrier is a linearizable read of this very node: Ratis fetches the read
- * index from the leader, whom a majority confirms ({@link LeadConfirmations}), and waits until it
- * is applied here.
+ * index from the leader, whom a majority confirms ({@link LeadershipCheck}), and waits until it is
+ * applied here.
  *
  * <p>Requests and their results pass through {@link RatisCalls}, so the state machine and callbacks
  * may call this engine from any thread.
@@ -55,7 +55,7 @@ public final class RatisEngine implements ConsensusEngine {
     private static final long WATCHDOG_MILLIS = 500;
 
     /** How often a follower checks its leader's silence. */
-    private static final long ELECTION_LOOK_MILLIS = 100;
+    private static final long ELECTION_CHECK_MILLIS = 100;
 
     /** Retry interval of a new node's request to join. */
     private static final long JOIN_MILLIS = 2_000;
@@ -66,7 +66,7 @@ public final class RatisEngine implements ConsensusEngine {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(20);
 
     /** Consecutive checks that must find Ratis in the wrong role before it is restarted. */
-    private static final int MISCAST_LOOKS = 2;
+    private static final int WRONG_ROLE_CHECKS = 2;
 
     private final EngineConfig config;
     private final RaftDirectory directory;
@@ -82,12 +82,12 @@ public final class RatisEngine implements ConsensusEngine {
 
     private final StaleLog staleLog = new StaleLog();
     private final RatisCalls calls = new RatisCalls();
-    private final Whereabouts whereabouts;
+    private final PeerAddresses addresses;
     private final LinkProbes probes;
     private final Join join;
 
     private volatile RatisRun run;
-    private int miscastLooks;
+    private int wrongRoleChecks;
 
     private RatisEngine(
             EngineConfig config,
@@ -103,13 +103,13 @@ public final class RatisEngine implements ConsensusEngine {
         this.machine = machine;
         this.halt = halt;
         this.groupId = RaftGroupId.valueOf(config.clusterId());
-        this.whereabouts =
-                new Whereabouts(
+        this.addresses =
+                new PeerAddresses(
                         config,
                         new PeerQueries(config, properties),
                         this::reconnect,
                         this::onPeerInfo);
-        this.probes = new LinkProbes(whereabouts::addressOf, this::reconnect);
+        this.probes = new LinkProbes(addresses::addressOf, this::reconnect);
         this.join = new Join(config, directory.current());
         boolean mayHaveVoted = use == RaftDirectory.Use.RECOVER && directory.isFirstUseInThisBoot();
         this.run =
@@ -119,7 +119,7 @@ public final class RatisEngine implements ConsensusEngine {
                         properties,
                         machine,
                         -1,
-                        whereabouts::addressOf,
+                        addresses::addressOf,
                         staleLog,
                         () -> {
                             if (mayHaveVoted) {
@@ -212,16 +212,16 @@ public final class RatisEngine implements ConsensusEngine {
         watchdog.scheduleWithFixedDelay(
                 this::watch, WATCHDOG_MILLIS, WATCHDOG_MILLIS, TimeUnit.MILLISECONDS);
         watchdog.scheduleWithFixedDelay(
-                this::lookForLeader,
-                ELECTION_LOOK_MILLIS,
-                ELECTION_LOOK_MILLIS,
+                this::checkLeader,
+                ELECTION_CHECK_MILLIS,
+                ELECTION_CHECK_MILLIS,
                 TimeUnit.MILLISECONDS);
     }
 
     /** An exception would cancel the schedule. */
-    private void lookForLeader() {
+    private void checkLeader() {
         try {
-            run.lookForLeader();
+            run.checkLeader();
         } catch (RuntimeException e) {
             LOG.debug("looking for the leader", e);
         }
@@ -258,7 +258,7 @@ public final class RatisEngine implements ConsensusEngine {
     public CompletableFuture<Void> readBarrier(Duration timeout) {
         RatisCalls.Call<Void> read =
                 () -> submit(RaftClientRequest.readRequestType(), Message.EMPTY, timeout);
-        return calls.submit(() -> run.confirmLead(), timeout)
+        return calls.submit(() -> run.confirmLeadership(), timeout)
                 .thenCompose(_ -> calls.submit(read, timeout));
     }
 
@@ -317,7 +317,7 @@ public final class RatisEngine implements ConsensusEngine {
 
     @Override
     public void onRegistered(Map<NodeId, String> raftAddresses) {
-        onWatchdog(() -> whereabouts.onRegistered(raftAddresses));
+        onWatchdog(() -> addresses.onRegistered(raftAddresses));
     }
 
     @Override
@@ -399,10 +399,10 @@ public final class RatisEngine implements ConsensusEngine {
         }
         present.resumeElections();
         present.repairLeader(TRANSFER_TIMEOUT);
-        lookForOthers(present);
-        miscastLooks = present.isMiscast() ? miscastLooks + 1 : 0;
-        if (miscastLooks >= MISCAST_LOOKS) {
-            beginAnew(
+        checkPeers(present);
+        wrongRoleChecks = present.hasWrongRole() ? wrongRoleChecks + 1 : 0;
+        if (wrongRoleChecks >= WRONG_ROLE_CHECKS) {
+            restart(
                     present.isVoter()
                             ? "it has been given a vote"
                             : "it follows without a vote from now on");
@@ -427,7 +427,7 @@ public final class RatisEngine implements ConsensusEngine {
             case RESTART -> {
                 // Closing waits for the state machine, which may be stuck.
                 if (present.division().getInfo().getLastAppliedIndex() >= committed) {
-                    beginAnew("its log is stale");
+                    restart("its log is stale");
                 }
             }
         }
@@ -463,14 +463,14 @@ public final class RatisEngine implements ConsensusEngine {
     }
 
     /** An exception would cancel the schedule, and Ratis has no role while it starts. */
-    private void lookForOthers(RatisRun present) {
+    private void checkPeers(RatisRun present) {
         try {
-            whereabouts.onConfiguration(present.division().getRaftConf());
+            addresses.onConfiguration(present.division().getRaftConf());
             probes.watch(present.peers(), present.peersInUse());
             if (status().isInTouch()) {
-                whereabouts.onInTouch();
+                addresses.onInTouch();
             } else {
-                whereabouts.onOutOfTouch(present.division().getRaftConf());
+                addresses.onOutOfTouch(present.division().getRaftConf());
             }
         } catch (RuntimeException e) {
             LOG.debug("looking for the other nodes", e);
@@ -488,7 +488,7 @@ public final class RatisEngine implements ConsensusEngine {
             return; // the report concerns an earlier run
         }
         if (!join.isComplete()) {
-            beginAnew(reason + ", and it has not joined yet");
+            restart(reason + ", and it has not joined yet");
             return;
         }
         boolean hadVote = present.isVoter();
@@ -508,7 +508,7 @@ public final class RatisEngine implements ConsensusEngine {
                             + " before it joins again");
             return;
         }
-        beginAnew(reason + ", and it has no vote");
+        restart(reason + ", and it has no vote");
         if (hadVote) {
             try {
                 run.pauseElections();
@@ -519,12 +519,12 @@ public final class RatisEngine implements ConsensusEngine {
     }
 
     /** Restarts Ratis in this process; pending callers retry. */
-    private synchronized void beginAnew(String why) {
+    private synchronized void restart(String why) {
         if (halt.isExpected()) {
             return;
         }
         LOG.info("{} restarts its Raft engine: {}", config.node(), why);
-        miscastLooks = 0;
+        wrongRoleChecks = 0;
         RatisRun former = run;
         former.close();
         try {
@@ -536,7 +536,7 @@ public final class RatisEngine implements ConsensusEngine {
                             properties,
                             machine,
                             former.applied(),
-                            whereabouts::addressOf,
+                            addresses::addressOf,
                             staleLog,
                             () -> {},
                             new Ends());

@@ -189,8 +189,8 @@ final class RatisRun implements AutoCloseable {
         return leaders;
     }
 
-    /** Completes when this node may read as the leader, if it is; see {@link LeadConfirmations}. */
-    CompletableFuture<Void> confirmLead() {
+    /** Completes when this node may read as the leader, if it is; see {@link LeadershipCheck}. */
+    CompletableFuture<Void> confirmLeadership() {
         return appenders.lead().confirm(division);
     }
 
@@ -215,7 +215,7 @@ final class RatisRun implements AutoCloseable {
     }
 
     /** Whether Ratis runs in another role than the committed configuration gives this node. */
-    boolean isMiscast() {
+    boolean hasWrongRole() {
         RaftConfiguration conf = division.getRaftConf();
         if (!conf.getPreviousPeers().isEmpty()
                 || conf.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex()) {
@@ -327,10 +327,10 @@ final class RatisRun implements AutoCloseable {
     }
 
     /** Switches to a new leader if there is one, and starts an early election if it is due. */
-    void lookForLeader() {
+    void checkLeader() {
         leaders.followLeader();
         if (pausedAtConfiguration < 0 && !isClosed() && isVoter()) {
-            election.look();
+            election.check();
         }
     }
 

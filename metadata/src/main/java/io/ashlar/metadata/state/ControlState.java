@@ -129,13 +129,13 @@ public record ControlState(
         return volumes.values().stream()
                 .filter(other -> !other.id().equals(volume))
                 .filter(other ->
-                        restsOn(other.layers().below(), volume, layer)
+                        dependsOn(other.layers().below(), volume, layer)
                                 || other.layers().snapshots().values().stream()
-                                        .anyMatch(s -> restsOn(s.below(), volume, layer)))
+                                        .anyMatch(s -> dependsOn(s.below(), volume, layer)))
                 .toList();
     }
 
-    public static boolean restsOn(List<LayerSpan> below, VolumeId volume, long layer) {
+    public static boolean dependsOn(List<LayerSpan> below, VolumeId volume, long layer) {
         return below.stream()
                 .anyMatch(span ->
                         span.volume().equals(volume) && (layer == 0 || span.last() == layer));

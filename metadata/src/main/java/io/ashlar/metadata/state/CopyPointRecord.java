@@ -19,7 +19,7 @@ public record CopyPointRecord(SnapshotRecord contents, CopyPointKey key, boolean
     /** Its minimum lifetime, and how long it is kept after expiry; by the control loop's clock. */
     public static final Duration KEPT = Duration.ofMinutes(10);
 
-    boolean restsOn(VolumeId volume) {
+    boolean dependsOn(VolumeId volume) {
         return contents.below().stream().anyMatch(span -> span.volume().equals(volume));
     }
 

@@ -102,7 +102,7 @@ public sealed interface JobKind {
     }
 
     /** Whether primaries execute it, reporting each group once. */
-    default boolean goesByGroup() {
+    default boolean isPerGroup() {
         return this instanceof Scrub || this instanceof Flatten || this instanceof MovePool;
     }
 

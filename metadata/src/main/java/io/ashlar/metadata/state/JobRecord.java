@@ -67,7 +67,7 @@ public record JobRecord(
     }
 
     /** A copy that starts the round for another layer, with these groups remaining. */
-    public JobRecord rounded(JobKind newKind, GroupSet newLeft, long at) {
+    public JobRecord withRound(JobKind newKind, GroupSet newLeft, long at) {
         return new JobRecord(
                 id,
                 newKind,

@@ -14,8 +14,8 @@ import java.util.TreeSet;
  *
  * @param id the group
  * @param epoch rises by one with every change of primary or members
- * @param leadEpoch the epoch at which the current primary's term began; while it is unchanged, the
- *     same process has been primary @param primary the primary
+ * @param primaryEpoch the epoch at which the current primary's term began; while it is unchanged,
+ *     the same process has been primary @param primary the primary
  * @param members the in-sync replicas, the primary included; never empty
  * @param preferred the preferred primary; any other primary hands over to it when it can
  * @param targets the nodes on which the planner wants replicas
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 public record PgConfig(
         PgId id,
         long epoch,
-        long leadEpoch,
+        long primaryEpoch,
         NodeId primary,
         SortedMap<NodeId, Member> members,
         NodeId preferred,

@@ -17,12 +17,12 @@ public final class PoolMoves {
                 .filter(job ->
                         job.kind() instanceof MovePool move
                                 && move.volume().equals(volume)
-                                && isUnderWay(state, move))
+                                && isInProgress(state, move))
                 .findFirst();
     }
 
     /** Whether the volume is still in its former pool. */
-    public static boolean isUnderWay(ControlState state, MovePool move) {
+    public static boolean isInProgress(ControlState state, MovePool move) {
         VolumeRecord volume = state.volumes().get(move.volume());
         return volume != null && volume.pool() != move.pool();
     }
@@ -59,16 +59,16 @@ public final class PoolMoves {
      * The ids of all moves in progress. A move that disappears from this set may have left data
      * behind.
      */
-    public static Set<Long> underWay(ControlState state) {
+    public static Set<Long> inProgress(ControlState state) {
         return state.jobs()
                 .open()
-                .filter(job -> job.kind() instanceof MovePool move && isUnderWay(state, move))
+                .filter(job -> job.kind() instanceof MovePool move && isInProgress(state, move))
                 .map(JobRecord::id)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Whether a pool may hold data of a volume: it is there, or is being moved there. */
-    public static boolean mayLieIn(ControlState state, VolumeRecord volume, int pool) {
+    public static boolean mayBeIn(ControlState state, VolumeRecord volume, int pool) {
         return volume.pool() == pool
                 || of(state, volume.id())
                         .filter(job -> job.kind() instanceof MovePool move && move.pool() == pool)

@@ -128,16 +128,16 @@ public record VolumeLayers(
 
     /** Rolls back to a snapshot; the newest layer must still be empty. */
     public VolumeLayers rolledBack(VolumeId volume, SnapshotRecord to) {
-        return showing(to.layers(volume));
+        return onTopOf(to.layers(volume));
     }
 
     /** Puts the newest layer, which must still be empty, on top of these spans. */
-    public VolumeLayers showing(List<LayerSpan> others) {
+    public VolumeLayers onTopOf(List<LayerSpan> others) {
         return new VolumeLayers(newest, newest, others, snapshots, copyPoints);
     }
 
     /** Drops the spans below, after a flatten has copied their blocks. */
-    public VolumeLayers alone() {
+    public VolumeLayers flattened() {
         return new VolumeLayers(newest, since, List.of(), snapshots, copyPoints);
     }
 
@@ -199,11 +199,11 @@ public record VolumeLayers(
      * prevent its deletion.
      */
     VolumeLayers afterLossOf(VolumeId volume) {
-        if (copyPoints.values().stream().noneMatch(point -> point.restsOn(volume))) {
+        if (copyPoints.values().stream().noneMatch(point -> point.dependsOn(volume))) {
             return this;
         }
         TreeMap<Long, CopyPointRecord> points = new TreeMap<>(copyPoints);
-        points.replaceAll((_, point) -> point.restsOn(volume) ? point.over() : point);
+        points.replaceAll((_, point) -> point.dependsOn(volume) ? point.over() : point);
         return with(points);
     }
 

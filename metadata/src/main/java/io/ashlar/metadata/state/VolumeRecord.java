@@ -161,7 +161,7 @@ public record VolumeRecord(
     }
 
     /** The same volume under another LUN for every host, or -1. */
-    public VolumeRecord shownAs(int lun) {
+    public VolumeRecord withAnyHostLun(int lun) {
         Draft next = new Draft(this);
         next.anyHostLun = lun;
         return next.done();

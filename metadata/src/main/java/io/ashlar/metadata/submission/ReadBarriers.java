@@ -23,23 +23,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReadBarriers implements AutoCloseable {
     /** Timeout of a barrier. */
-    static final Duration GIVE_UP = Duration.ofSeconds(5);
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** After this time a request counts as late, and another one is sent. */
     static final long RETRY_MILLIS = 100;
 
-    private static final Duration QUESTION = Duration.ofSeconds(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
     /** Maximum requests in flight; further callers wait until one is answered or late. */
-    private static final int QUESTIONS_MAX = 2;
+    private static final int REQUESTS_MAX = 2;
 
-    private static final class Question {
+    private static final class Request {
         /** Serves the callers up to this number. */
         final long covers;
 
         boolean isCountedOn = true;
 
-        Question(long covers) {
+        Request(long covers) {
             this.covers = covers;
         }
     }
@@ -53,7 +53,7 @@ public final class ReadBarriers implements AutoCloseable {
     private final TreeMap<Long, Consumer<Long>> waiting = new TreeMap<>();
 
     private long newest;
-    private @Nullable Question last;
+    private @Nullable Request last;
     private int countedOn;
     private boolean isClosed;
 
@@ -77,43 +77,43 @@ public final class ReadBarriers implements AutoCloseable {
     public void ask(Executor executor, Consumer<Long> done) {
         Consumer<Long> told = index -> executor.execute(() -> done.accept(index));
         long number;
-        Question question = null;
+        Request request = null;
         boolean isOver;
         synchronized (lock) {
             number = ++newest;
             isOver = isClosed;
             if (!isOver) {
                 waiting.put(number, told);
-                question = countedOn < QUESTIONS_MAX ? next() : null;
+                request = countedOn < REQUESTS_MAX ? next() : null;
             }
         }
         if (isOver) {
             told.accept(-1L);
             return;
         }
-        timer.later(GIVE_UP.toMillis(), () -> giveUp(number));
-        if (question != null) {
-            send(question);
+        timer.later(TIMEOUT.toMillis(), () -> timeOut(number));
+        if (request != null) {
+            send(request);
         }
     }
 
     /** Call with the lock held. The leader's read index will be newer than every current caller. */
-    private Question next() {
-        Question question = new Question(newest);
-        last = question;
+    private Request next() {
+        Request request = new Request(newest);
+        last = request;
         countedOn++;
-        return question;
+        return request;
     }
 
-    private void send(Question question) {
-        engine.apply(QUESTION)
+    private void send(Request request) {
+        engine.apply(REQUEST_TIMEOUT)
                 .whenComplete((_, error) -> {
                     if (error == null) {
-                        answer(question.covers);
-                        end(question);
+                        answer(request.covers);
+                        end(request);
                     }
                 });
-        timer.later(RETRY_MILLIS, () -> end(question));
+        timer.later(RETRY_MILLIS, () -> end(request));
     }
 
     /**
@@ -134,13 +134,13 @@ public final class ReadBarriers implements AutoCloseable {
     /**
      * A request was answered or is late. Sends another if a caller is not covered by a pending one.
      */
-    private void end(Question question) {
-        Question following;
+    private void end(Request request) {
+        Request following;
         synchronized (lock) {
-            if (!question.isCountedOn) {
+            if (!request.isCountedOn) {
                 return;
             }
-            question.isCountedOn = false;
+            request.isCountedOn = false;
             countedOn--;
             boolean isCovered =
                     waiting.isEmpty()
@@ -154,7 +154,7 @@ public final class ReadBarriers implements AutoCloseable {
         }
     }
 
-    private void giveUp(long number) {
+    private void timeOut(long number) {
         Consumer<Long> told;
         synchronized (lock) {
             told = waiting.remove(number);

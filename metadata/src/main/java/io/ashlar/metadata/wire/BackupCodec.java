@@ -5,6 +5,7 @@ import io.ashlar.common.Wire;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
+import io.ashlar.metadata.wire.frozen.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Collections;

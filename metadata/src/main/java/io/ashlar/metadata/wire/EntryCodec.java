@@ -2,6 +2,7 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.Check;
 import io.ashlar.common.Wire;
+import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;

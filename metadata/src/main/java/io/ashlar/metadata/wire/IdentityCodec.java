@@ -2,6 +2,7 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Wire;
+import io.ashlar.metadata.wire.frozen.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 

@@ -3,14 +3,15 @@ package io.ashlar.metadata.wire;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.wire.frozen.AccessCodec;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 
 /** Converts the commands of {@code control.proto} to and from their records. */
-final class ProtoCommandCodec {
+public final class ProtoCommandCodec {
     private ProtoCommandCodec() {}
 
-    static void write(ByteBuf out, Command.Version2 command) {
+    public static void write(ByteBuf out, Command.Version2 command) {
         ProtoFields.write(out, toMessage(command));
     }
 
@@ -33,7 +34,7 @@ final class ProtoCommandCodec {
         return message.build();
     }
 
-    static Command read(ByteBuf in) {
+    public static Command read(ByteBuf in) {
         Proto.Command message = ProtoFields.read(in, Proto.Command.parser());
         return switch (message.getKindCase()) {
             case ISSUE_TOKEN -> issueToken(message.getIssueToken());

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.ashlar.common.Wire;
 import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.wire.frozen.Fields;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 

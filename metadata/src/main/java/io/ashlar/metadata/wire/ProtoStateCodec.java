@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The section of a snapshot with what {@link ControlStateCodec}'s fixed layout cannot hold. That
- * codec gives these fields their defaults, and {@link #read} fills them in.
+ * The section of a snapshot with what {@link io.ashlar.metadata.wire.frozen.ControlStateCodec}'s
+ * fixed layout cannot hold. That codec gives these fields their defaults, and {@link #read} fills
+ * them in.
  */
-final class ProtoStateCodec {
+public final class ProtoStateCodec {
     private ProtoStateCodec() {}
 
-    static void write(ByteBuf out, ControlState state) {
+    public static void write(ByteBuf out, ControlState state) {
         ProtoFields.write(out, toMessage(state));
     }
 
@@ -35,7 +36,7 @@ final class ProtoStateCodec {
     }
 
     /** Returns {@code state} with the contents of the section. */
-    static ControlState read(ByteBuf in, ControlState state) {
+    public static ControlState read(ByteBuf in, ControlState state) {
         Proto.State message = ProtoFields.read(in, Proto.State.parser());
         state = state.withAccess(withCreators(state.access(), message.getTokenCreatorsList()));
         if (!Administration.isVoterCount(message.getVoters())) {

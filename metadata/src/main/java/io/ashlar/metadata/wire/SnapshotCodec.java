@@ -6,6 +6,8 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.wire.SessionImage.Session;
+import io.ashlar.metadata.wire.frozen.ControlStateCodec;
+import io.ashlar.metadata.wire.frozen.OutcomeCodec;
 import io.netty.buffer.ByteBuf;
 import java.util.Collections;
 import java.util.TreeMap;

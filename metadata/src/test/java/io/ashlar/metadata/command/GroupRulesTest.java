@@ -31,7 +31,7 @@ class GroupRulesTest {
     void firstConfigurationHoldsTheRegisteredProcessesWithADeviceOfEach() {
         PgConfig group = cluster.group();
         assertThat(group.epoch()).isEqualTo(1);
-        assertThat(group.leadEpoch()).isEqualTo(1);
+        assertThat(group.primaryEpoch()).isEqualTo(1);
         assertThat(group.primary()).isEqualTo(new NodeId(1));
         assertThat(group.index()).isEqualTo(cluster.index());
         assertThat(group.members().keySet()).isEqualTo(nodes(1, 2, 3));
@@ -47,7 +47,7 @@ class GroupRulesTest {
         cluster.applied(reconfigure(1, process(1, 10), new Change.Remove(nodes(2, 3))));
         assertThat(cluster.group().members().keySet()).isEqualTo(nodes(1));
         assertThat(cluster.group().epoch()).isEqualTo(2);
-        assertThat(cluster.group().leadEpoch()).isEqualTo(1);
+        assertThat(cluster.group().primaryEpoch()).isEqualTo(1);
         assertThat(cluster.group().index()).isEqualTo(cluster.index());
         assertThat(cluster.group().targets()).isEqualTo(nodes(1, 2, 3));
     }
@@ -87,7 +87,7 @@ class GroupRulesTest {
         cluster.applied(reconfigure(2, process(1, 10), add(learner)));
         assertThat(cluster.group().members()).containsEntry(new NodeId(3), learner);
         assertThat(cluster.group().epoch()).isEqualTo(3);
-        assertThat(cluster.group().leadEpoch()).isEqualTo(1);
+        assertThat(cluster.group().primaryEpoch()).isEqualTo(1);
     }
 
     @Test
@@ -115,7 +115,7 @@ class GroupRulesTest {
         assertThat(cluster.group().primary()).isEqualTo(new NodeId(3));
         assertThat(cluster.group().members().keySet()).isEqualTo(nodes(2, 3));
         assertThat(cluster.group().epoch()).isEqualTo(2);
-        assertThat(cluster.group().leadEpoch()).isEqualTo(2);
+        assertThat(cluster.group().primaryEpoch()).isEqualTo(2);
         cluster.rejected(STALE, reconfigure(2, process(3, 30), new Change.Petition()));
         cluster.rejected(STALE, reconfigure(2, process(1, 10), new Change.Petition()));
     }
@@ -135,7 +135,7 @@ class GroupRulesTest {
         assertThat(group.primary()).isEqualTo(new NodeId(3));
         assertThat(group.members().keySet()).isEqualTo(nodes(2, 3));
         assertThat(group.isMember(process(2, 21))).isTrue();
-        assertThat(group.leadEpoch()).isEqualTo(2);
+        assertThat(group.primaryEpoch()).isEqualTo(2);
         assertThat(group.epoch()).isEqualTo(2);
     }
 
@@ -266,7 +266,7 @@ class GroupRulesTest {
         assertThat(group.primary()).isEqualTo(new NodeId(3));
         assertThat(group.members().keySet()).isEqualTo(nodes(1, 2, 3));
         assertThat(group.epoch()).isEqualTo(2);
-        assertThat(group.leadEpoch()).isEqualTo(2);
+        assertThat(group.primaryEpoch()).isEqualTo(2);
         cluster.rejected(STALE, reconfigure(2, process(1, 10), handOver(2)));
         cluster.applied(new Command.RegisterNode(node(2, 21, "host2", 2)));
         cluster.rejected(STALE, reconfigure(2, process(3, 30), handOver(2)));

@@ -3,7 +3,7 @@ package io.ashlar.metadata.healing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.Hearing;
+import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.command.Fixture;
 import java.util.List;
 import java.util.Optional;
@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 
 /** A leader that nobody can reach hands over, and one that only seems so does it seldom. */
 class DeafLeadTest {
-    private static final long STEP = DeafLead.PATIENCE.toNanos();
+    private static final long STEP = IsolatedLeader.GRACE.toNanos();
     private static final NodeId SELF = new NodeId(1);
     private static final List<NodeId> THREE = List.copyOf(Fixture.nodes(1, 2, 3));
 
-    private final DeafLead rule = new DeafLead(SELF);
+    private final IsolatedLeader rule = new IsolatedLeader(SELF);
     private long now;
 
     private Optional<NodeId> look(boolean leads, SortedSet<NodeId> heard) {
         now += STEP;
-        return rule.look(THREE, leads, Hearing.isDeaf(THREE, SELF, heard::contains), now);
+        return rule.check(THREE, leads, Isolation.isIsolated(THREE, SELF, heard::contains), now);
     }
 
     @Test
@@ -45,7 +45,7 @@ class DeafLeadTest {
             long began = now;
             assertThat(look(true, Fixture.nodes())).contains(new NodeId(2));
             assertThat(look(true, Fixture.nodes())).contains(new NodeId(3));
-            while (now < began + DeafLead.ROUND.toNanos()) {
+            while (now < began + IsolatedLeader.ROUND.toNanos()) {
                 assertThat(look(true, Fixture.nodes())).isEmpty();
             }
         }

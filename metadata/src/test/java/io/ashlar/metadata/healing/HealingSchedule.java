@@ -244,7 +244,8 @@ final class HealingSchedule {
     private void look() {
         ControlState state = cluster.state();
         PlacementController.Plan plan =
-                stewards.get(leader).step(state, p -> hears(p.node()), Links.WHOLE, nowNanos, LOOP);
+                stewards.get(leader)
+                        .step(state, p -> hears(p.node()), Links.INTACT, nowNanos, LOOP);
         plan.jobs().forEach(command -> judge(state, command));
         plan.retargets().forEach(retarget -> judge(state, retarget));
         plan.jobs().forEach(cluster::applied);

@@ -66,7 +66,7 @@ class PlacementControllerTest {
     private PlacementController.Plan step() {
         nowNanos += SECOND;
         PlacementController.Plan plan =
-                steward.step(cluster.state(), this::hears, Links.WHOLE, nowNanos, LOOP);
+                steward.step(cluster.state(), this::hears, Links.INTACT, nowNanos, LOOP);
         plan.jobs().forEach(cluster::applied);
         return plan;
     }

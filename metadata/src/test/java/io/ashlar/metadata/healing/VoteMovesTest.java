@@ -52,7 +52,7 @@ class VoteMovesTest {
     }
 
     private List<Integer> settle() {
-        Silence.Absent absent = new Silence.Absent(silent, new TreeSet<>());
+        Downtime.Absent absent = new Downtime.Absent(silent, new TreeSet<>());
         for (int step = 0; step < 30; step++) {
             switch (Votes.next(cluster.state(), voters, leader, absent)) {
                 case Votes.Step.Keep() -> {

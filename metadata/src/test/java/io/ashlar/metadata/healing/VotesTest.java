@@ -31,28 +31,28 @@ class VotesTest {
         return IntStream.of(nodes).mapToObj(n -> new Voter(new NodeId(n), "10.0.0.1:3")).toList();
     }
 
-    private static Silence.Absent absent(SortedSet<NodeId> silent, SortedSet<NodeId> away) {
-        return new Silence.Absent(silent, away);
+    private static Downtime.Absent absent(SortedSet<NodeId> silent, SortedSet<NodeId> away) {
+        return new Downtime.Absent(silent, away);
     }
 
-    private static Votes.Step next(ControlState state, List<Voter> voters, Silence.Absent absent) {
+    private static Votes.Step next(ControlState state, List<Voter> voters, Downtime.Absent absent) {
         return Votes.next(state, voters, LEADER, absent);
     }
 
-    private static Silence.Absent nobody() {
+    private static Downtime.Absent nobody() {
         return absent(Fixture.nodes(), Fixture.nodes());
     }
 
     @Test
     void theVoteOfANodeThatIsAwayGoesToOneInAFailureDomainOfItsOwn() {
         ControlState state = cluster("a", "b", "c", "a", "c");
-        Silence.Absent silent = absent(Fixture.nodes(3), Fixture.nodes());
+        Downtime.Absent silent = absent(Fixture.nodes(3), Fixture.nodes());
         assertThat(next(state, voters(1, 2, 3), silent)).isEqualTo(new Votes.Step.Keep());
-        Silence.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
+        Downtime.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
         assertThat(next(state, voters(1, 2, 3), away))
                 .isEqualTo(new Votes.Step.Change(voters(1, 2, 5)));
         // Whoever is silent, or gets nothing new, is given none.
-        Silence.Absent both = absent(Fixture.nodes(3, 5), Fixture.nodes(3));
+        Downtime.Absent both = absent(Fixture.nodes(3, 5), Fixture.nodes(3));
         assertThat(next(state, voters(1, 2, 3), both))
                 .isEqualTo(new Votes.Step.Change(voters(1, 2, 4)));
         ControlState three = cluster("a", "b", "c");
@@ -127,7 +127,7 @@ class VotesTest {
         }
         cluster.applied(
                 new Command.SetAdminState(new NodeId(4), AdminState.CORDONED, Fixture.STAMP));
-        Silence.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
+        Downtime.Absent away = absent(Fixture.nodes(3), Fixture.nodes(3));
         assertThat(next(cluster.state(), voters(1, 2, 3), away)).isEqualTo(new Votes.Step.Keep());
     }
 }

@@ -132,7 +132,7 @@ class PlannerPropertyTest {
         for (int count = 3; count <= 8; count++) {
             ControlState state = stateWith(nodes(count, count), 64);
             Pool pool = state.pools().get(1);
-            assertThat(Planner.retarget(state, pool, Set.of(), Set.of(), Links.WHOLE)).isEmpty();
+            assertThat(Planner.retarget(state, pool, Set.of(), Set.of(), Links.INTACT)).isEmpty();
             int added = count + 1;
             ControlState more =
                     ControlStateMachine.apply(
@@ -141,7 +141,7 @@ class PlannerPropertyTest {
                                     new Command.RegisterNode(
                                             Fixture.node(added, 1, "new" + added, 1)))
                             .state();
-            var changes = Planner.retarget(more, pool, Set.of(), Set.of(), Links.WHOLE);
+            var changes = Planner.retarget(more, pool, Set.of(), Set.of(), Links.INTACT);
             int moved = 0;
             for (var change : changes.entrySet()) {
                 TreeSet<NodeId> gained = new TreeSet<>(change.getValue().targets());
@@ -159,7 +159,7 @@ class PlannerPropertyTest {
         List<SortedSet<NodeId>> after = new ArrayList<>();
         var changes =
                 Planner.retarget(
-                        state, state.pools().get(1), Fixture.nodes(2), Set.of(), Links.WHOLE);
+                        state, state.pools().get(1), Fixture.nodes(2), Set.of(), Links.INTACT);
         state.placementGroups()
                 .forEach((pg, group) -> {
                     before.add(group.targets());
@@ -197,7 +197,7 @@ class PlannerPropertyTest {
             change(cluster, random, nodes.size(), domains, leaving);
             ControlState state = cluster.state();
             var changes =
-                    Planner.retarget(state, state.pools().get(1), leaving, Set.of(), Links.WHOLE);
+                    Planner.retarget(state, state.pools().get(1), leaving, Set.of(), Links.INTACT);
             List<SortedSet<NodeId>> before = new ArrayList<>();
             List<SortedSet<NodeId>> after = new ArrayList<>();
             state.placementGroups()
@@ -304,7 +304,7 @@ class PlannerPropertyTest {
         }
         var changes =
                 Planner.retarget(
-                        state, state.pools().get(1), Fixture.nodes(2), Set.of(), Links.WHOLE);
+                        state, state.pools().get(1), Fixture.nodes(2), Set.of(), Links.INTACT);
         for (PgConfig group : state.placementGroups().values()) {
             SortedSet<NodeId> expected = new TreeSet<>(group.targets());
             if (expected.remove(new NodeId(2))) {
@@ -323,7 +323,7 @@ class PlannerPropertyTest {
         Command relabel =
                 new Command.SetNode(new NodeId(2), OptionalInt.empty(), Optional.of(taken));
         ControlState shared = ControlStateMachine.apply(state, 100, relabel).state();
-        Planner.retarget(shared, shared.pools().get(1), Set.of(), Set.of(), Links.WHOLE)
+        Planner.retarget(shared, shared.pools().get(1), Set.of(), Set.of(), Links.INTACT)
                 .forEach((pg, placement) -> {
                     assertThat(placement.targets()).isEqualTo(Fixture.nodes(1, 2, 3));
                     PgConfig group = shared.placementGroups().get(pg);
@@ -343,9 +343,9 @@ class PlannerPropertyTest {
         // Three nodes and three replicas: nothing can move, so nothing is taken from anybody.
         ControlState state = stateWith(nodes(3, 3), 64);
         Pool pool = state.pools().get(1);
-        assertThat(Planner.retarget(state, pool, Set.of(), Fixture.nodes(2), Links.WHOLE))
+        assertThat(Planner.retarget(state, pool, Set.of(), Fixture.nodes(2), Links.INTACT))
                 .isEmpty();
-        var changes = Planner.retarget(state, pool, Fixture.nodes(2), Set.of(), Links.WHOLE);
+        var changes = Planner.retarget(state, pool, Fixture.nodes(2), Set.of(), Links.INTACT);
         changes.forEach((pg, placement) -> {
             assertThat(placement.targets()).isEqualTo(Fixture.nodes(1, 2, 3));
             assertThat(placement.primary()).isNotEqualTo(new NodeId(2));
@@ -361,7 +361,7 @@ class PlannerPropertyTest {
                 ControlStateMachine.apply(
                                 state, 100, new Command.RegisterNode(Fixture.node(4, 1, "new4", 1)))
                         .state();
-        var changes = Planner.retarget(more, more.pools().get(1), Set.of(), Set.of(), Links.WHOLE);
+        var changes = Planner.retarget(more, more.pools().get(1), Set.of(), Set.of(), Links.INTACT);
         List<Placement> after = new ArrayList<>();
         int moved = 0;
         for (PgConfig group : more.placementGroups().values()) {

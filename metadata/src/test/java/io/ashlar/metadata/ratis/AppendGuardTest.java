@@ -124,7 +124,7 @@ class AppendGuardTest {
                                             CompletableFuture.completedFuture(
                                                     confirmation(confirmed));
                                 });
-        return GuardedServer.around(server, new LeadConfirmations(Set.of()), _ -> {})
+        return GuardedServer.around(server, new LeadershipCheck(Set.of()), _ -> {})
                 .appendEntriesAsync(request.build())
                 .get();
     }

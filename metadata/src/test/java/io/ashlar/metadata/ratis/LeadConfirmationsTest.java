@@ -27,7 +27,7 @@ class LeadConfirmationsTest {
     private static final long TERM = 7;
 
     private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
-    private final LeadConfirmations lead = new LeadConfirmations(appenders);
+    private final LeadershipCheck lead = new LeadershipCheck(appenders);
     private final List<RaftPeer> voters = new ArrayList<>(peers(1, 2, 3, 4, 5));
     private final List<RaftPeer> formerVoters = new ArrayList<>();
     private boolean isLeader = true;

@@ -77,7 +77,7 @@ class ReadBarriersTest {
     @Test
     void whoWaitsTooLongHearsIt() {
         ask("a");
-        timer.advance(ReadBarriers.GIVE_UP.toMillis());
+        timer.advance(ReadBarriers.TIMEOUT.toMillis());
         assertThat(told).containsExactly("a -1");
         questions.getLast().complete(null);
         ask("b");

@@ -11,6 +11,7 @@ import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.StateBackup;
+import io.ashlar.metadata.wire.frozen.CommandCodec;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;

@@ -250,7 +250,7 @@ final class FenceHandlers {
                                 new VolumeSchemas.Confirmation(
                                         c.group(),
                                         c.primary().toString(),
-                                        c.leadEpoch(),
+                                        c.primaryEpoch(),
                                         millis(c.nanos() - start)))
                         .toList());
     }

@@ -58,7 +58,7 @@ final class ScrubHandlers {
             damaged += scrub.damaged();
             repaired += scrub.repaired();
             inconsistent += scrub.inconsistent();
-            for (ScrubStatus.Place place : scrub.unrecoverable()) {
+            for (ScrubStatus.BlockLocation place : scrub.unrecoverable()) {
                 lost.add(lost(state, place));
             }
             scrubbed.put(
@@ -91,7 +91,7 @@ final class ScrubHandlers {
         return nanos < 0 ? null : nanos / NANOS_PER_SECOND;
     }
 
-    private static ClusterSchemas.Lost lost(ControlState state, ScrubStatus.Place place) {
+    private static ClusterSchemas.Lost lost(ControlState state, ScrubStatus.BlockLocation place) {
         VolumeRecord volume = state.volumes().get(place.chunk().volume());
         int chunkBytes = volume == null ? Sizes.CHUNK_BYTES_DEFAULT : volume.chunkBytes();
         return new ClusterSchemas.Lost(

@@ -42,7 +42,7 @@ final class LinkChecks {
                                 address(survey, link.from()),
                                 address(survey, link.to()),
                                 isBothWays ? " and back" : "",
-                                links.givesWay(link.from()) ? from : to));
+                                links.yields(link.from()) ? from : to));
     }
 
     private static void checkTransport(

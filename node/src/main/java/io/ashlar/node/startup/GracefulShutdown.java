@@ -10,7 +10,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ReplicationNode;
-import io.ashlar.replication.group.shared.HandOvers.Leave;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.volume.IoSample;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
@@ -75,7 +75,7 @@ final class GracefulShutdown {
 
     /** Returns when it is done, or the time is over. */
     void say() {
-        groups.leave(Leave.ANNOUNCED);
+        groups.leave(ShutdownStage.ANNOUNCED);
         if (isWithoutDuties()) {
             return;
         }
@@ -85,10 +85,10 @@ final class GracefulShutdown {
             if (heirs().isEmpty()) {
                 return;
             }
-            groups.leave(Leave.GIVES_LEADS);
+            groups.leave(ShutdownStage.HANDING_OVER);
             int volumes = giveVolumes();
             await(GROUPS_MAX, () -> leads() == 0 || heirs().isEmpty());
-            groups.leave(Leave.WANTS_OUT);
+            groups.leave(ShutdownStage.LEAVING_GROUPS);
             await(GROUPS_MAX, () -> !isMissed() || heirs().isEmpty());
             giveControl();
             LOG.info(
@@ -114,7 +114,8 @@ final class GracefulShutdown {
         return metadata.state().nodes().values().stream()
                 .filter(node -> !node.id().equals(self.node()))
                 .filter(node -> node.adminState() == NodeRecord.AdminState.ACTIVE)
-                .filter(node -> groups.hears(node.process()) && !groups.isLeaving(node.process()))
+                .filter(node ->
+                        groups.isReachable(node.process()) && !groups.isLeaving(node.process()))
                 .toList();
     }
 

@@ -98,7 +98,7 @@ final class Metrics implements AutoCloseable {
         counter("ashlar.groups.copied.bytes", groups.copiedBytes, "bytes copied to learners");
         counter(
                 "ashlar.groups.copies.held.back",
-                groups.heldBack,
+                groups.throttled,
                 "times that a copy to a learner waited for the rate, or for the learner");
         Gauge.builder(
                         "ashlar.groups.copy.rate",
@@ -114,7 +114,7 @@ final class Metrics implements AutoCloseable {
                 .baseUnit("bytes")
                 .description("bytes that learners have not confirmed")
                 .register(registry);
-        counter("ashlar.groups.leads", groups.leads, "times that this node took a lead");
+        counter("ashlar.groups.leads", groups.primaryTerms, "times that this node took a lead");
         counter("ashlar.volumes.admitted", volumes.admitted, "parts of commands admitted as owner");
         counter("ashlar.volumes.held", volumes.held, "parts held during planned moves");
         counter("ashlar.volumes.forwarded", volumes.forwarded, "parts sent on to a new owner");

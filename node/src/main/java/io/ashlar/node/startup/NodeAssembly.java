@@ -259,12 +259,12 @@ public final class NodeAssembly implements AutoCloseable {
                         groups,
                         metadata,
                         keys::keys,
-                        groups::isDeaf,
+                        groups::isIsolated,
                         groups::links,
                         groups::freePercent,
                         MemoryShares.volumes()
                                 .withReceiveBuffer(sockets::receiveBytesMax)
-                                .withRoomScarce(
+                                .withLowSpacePercent(
                                         100 - configuration.limits().deviceNearlyFullPercent()));
         startTransport(transport);
         StallWatchdog stalls =
@@ -298,7 +298,7 @@ public final class NodeAssembly implements AutoCloseable {
                         .watch(
                                 metadata,
                                 controlPlane.generation(),
-                                groups::hears,
+                                groups::isReachable,
                                 NodeAssembly::halt));
         volumes.start();
         opened("volumes", volumes::stop);
@@ -325,7 +325,7 @@ public final class NodeAssembly implements AutoCloseable {
                                         System::currentTimeMillis,
                                         controlShard,
                                         metadata,
-                                        groups::hears,
+                                        groups::isReachable,
                                         groups::links,
                                         moveByPlan(volumes, controlShard),
                                         CONTROL_TICK,
@@ -338,7 +338,7 @@ public final class NodeAssembly implements AutoCloseable {
                         controlShard,
                         server,
                         configuration.node(),
-                        groups::hears,
+                        groups::isReachable,
                         groups::links);
         opened("votes", votes.start()::run);
         if (configuration.bootstrap()) {
@@ -384,7 +384,8 @@ public final class NodeAssembly implements AutoCloseable {
                         configuration.limits().deviceNearlyFullPercent(),
                         usage,
                         metrics,
-                        new ImportHost(volumes.service(), clock, controlShard, groups::hostsWait),
+                        new ImportHost(
+                                volumes.service(), clock, controlShard, groups::areHostsWaiting),
                         health,
                         new Diagnostics(configuration.file(), configuration.log().file())),
                 metadata,
@@ -723,7 +724,7 @@ public final class NodeAssembly implements AutoCloseable {
 
         @Override
         public CompletableFuture<Void> takeOut(NodeId node) {
-            return votes.takeOut(node);
+            return votes.remove(node);
         }
 
         @Override

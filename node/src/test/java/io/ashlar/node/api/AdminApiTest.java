@@ -96,7 +96,7 @@ class AdminApiTest extends ApiFixture {
                 .singleElement()
                 .asString()
                 .startsWith("node 3 does not hear node 1, though others hear both");
-        links = Links.WHOLE;
+        links = Links.INTACT;
         assertThat(get("/v1/status", ClusterSchemas.Status.class).lostLinks()).isNull();
     }
 

@@ -81,7 +81,7 @@ class ApiFixture {
     final Set<Integer> heartbeats = new HashSet<>();
 
     final Map<Integer, List<String>> stalled = new HashMap<>();
-    Links links = Links.WHOLE;
+    Links links = Links.INTACT;
     Supplier<List<HealthSchemas.Condition>> localConditions = List::of;
     Diagnostics diagnostics = new Diagnostics(Path.of("absent.yaml"), Path.of("absent.log"));
 

@@ -138,7 +138,7 @@ class HealthCodesTest extends ApiFixture {
             case NODE_OUT_OF_TOUCH -> reports("node/2", "{'inTouch': false}");
             case LINK_LOST -> {
                 links = new Links(List.of(new Links.Link(new NodeId(1), new NodeId(3))), List.of());
-                yield new Problem("link/1-3", () -> links = Links.WHOLE);
+                yield new Problem("link/1-3", () -> links = Links.INTACT);
             }
             case CLOCK_SKEW ->
                     reports(

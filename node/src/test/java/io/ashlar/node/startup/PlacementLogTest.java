@@ -73,7 +73,7 @@ class PlacementLogTest {
                         new PgConfig(
                                 group.id(),
                                 group.epoch() + 1,
-                                group.leadEpoch(),
+                                group.primaryEpoch(),
                                 group.primary().equals(FAILED)
                                         ? members.firstKey()
                                         : group.primary(),

@@ -221,7 +221,7 @@ final class SeveralLoopsTest {
                             groups,
                             metadata,
                             () -> ClusterKeys.NONE,
-                            groups::isDeaf,
+                            groups::isIsolated,
                             groups::links,
                             groups::freePercent,
                             VolumeSettings.defaults());

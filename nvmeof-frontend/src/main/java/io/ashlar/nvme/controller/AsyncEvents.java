@@ -49,7 +49,7 @@ final class AsyncEvents {
 
     private final ArrayDeque<Command> requests = new ArrayDeque<>();
     private final Set<Kind> pending = EnumSet.noneOf(Kind.class);
-    private final Set<Kind> told = EnumSet.noneOf(Kind.class);
+    private final Set<Kind> masked = EnumSet.noneOf(Kind.class);
     private int configuration;
 
     /** The most requests that the host has had here at once. */
@@ -68,7 +68,7 @@ final class AsyncEvents {
 
     void configure(int wanted) {
         configuration = wanted;
-        tell();
+        deliver();
     }
 
     void request(Command command) {
@@ -82,7 +82,7 @@ final class AsyncEvents {
                 requestsPeak = requests.size();
                 onPingAnswered();
             }
-            tell();
+            deliver();
         }
     }
 
@@ -91,7 +91,7 @@ final class AsyncEvents {
         requests.forEach(Command::abandon);
         requests.clear();
         pending.clear();
-        told.clear();
+        masked.clear();
         unsent.clear();
         unanswered.clear();
         configuration = 0;
@@ -108,7 +108,7 @@ final class AsyncEvents {
     void ping(Runnable answered) {
         if (canPing()) {
             unsent.add(answered);
-            tell();
+            deliver();
         }
     }
 
@@ -128,18 +128,18 @@ final class AsyncEvents {
 
     void raise(Kind kind) {
         pending.add(kind);
-        tell();
+        deliver();
     }
 
     void onLogRead(int page) {
-        told.removeIf(kind -> kind.page == page);
-        tell();
+        masked.removeIf(kind -> kind.page == page);
+        deliver();
     }
 
-    private void tell() {
+    private void deliver() {
         for (Kind kind : List.copyOf(pending)) {
             // One that is not enabled stays pending: Linux reads the ANA log before it enables any.
-            if (isEnabled(kind) && !told.contains(kind) && !requests.isEmpty()) {
+            if (isEnabled(kind) && !masked.contains(kind) && !requests.isEmpty()) {
                 send(kind);
             }
         }
@@ -160,7 +160,7 @@ final class AsyncEvents {
 
     private void send(Kind kind) {
         pending.remove(kind);
-        told.add(kind);
+        masked.add(kind);
         requests.remove()
                 .succeed(kind.type | (long) kind.information << 8 | (long) kind.page << 16);
     }

@@ -203,7 +203,7 @@ final class Command {
         Payload data = received();
         int bytes = credit;
         credit = 0;
-        queue.credit().giveBack(bytes);
+        queue.credit().release(bytes);
         return data;
     }
 
@@ -369,7 +369,7 @@ final class Command {
             setRunning(false);
             int bytes = credit;
             credit = 0;
-            queue.credit().giveBack(bytes);
+            queue.credit().release(bytes);
         }
     }
 }

@@ -67,7 +67,7 @@ final class CompareAndWrite {
             command.fail(Status.INVALID_NAMESPACE);
         } else if (entry.blocks() > 1) {
             command.fail(Status.ATOMIC_WRITE_UNIT_EXCEEDED);
-        } else if (IoCommands.isPossible(command, target, entry.firstBlock(), 1, true)) {
+        } else if (IoCommands.validateRange(command, target, entry.firstBlock(), 1, true)) {
             command.receive(
                     target.logicalBlockBytes(),
                     () -> {

@@ -57,7 +57,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private static final int AUTHENTICATION_REQUIRED = 1 << 17;
 
     /** Polling interval for an idle I/O queue, in seconds. */
-    private static final int LOOK_SECONDS = 2;
+    private static final int POLL_SECONDS = 2;
 
     enum State {
         OPENED,
@@ -183,8 +183,8 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         if (isAdmitted() && open != null) {
             if (open.isAdmin()) {
                 open.controller().onTick();
-            } else if (ticks % LOOK_SECONDS == 0) {
-                effects.look();
+            } else if (ticks % POLL_SECONDS == 0) {
+                effects.readNow();
             }
         } else if (state != State.CONNECTING && ticks > target.limits().connectSeconds()) {
             drop((open == null ? "no queue" : "not authenticated") + " after " + ticks + " s");
@@ -466,7 +466,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         Nexus.controllerPort(controller.hostId(), controller.id()),
                         target.volumes().localNode());
         target.controllers()
-                .whenDecided(
+                .whenFenced(
                         controller.host(),
                         shard,
                         () ->
@@ -536,7 +536,8 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     "queue " + request.queueId() + " is in use, or one too many");
         } else {
             AsyncEvents events = controller.events();
-            var proof = new ConnectionProof.OutOfBand(events::canPing, events::ping, effects::look);
+            var proof =
+                    new ConnectionProof.OutOfBand(events::canPing, events::ping, effects::readNow);
             establish(
                     controller,
                     entry,

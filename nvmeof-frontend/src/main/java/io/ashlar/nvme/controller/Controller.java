@@ -237,7 +237,7 @@ final class Controller {
         all.forEach(queue -> queue.end(() -> {}));
         all.forEach(queue -> queue.drop(reason));
         if (whole != null) {
-            whole.close(() -> target.controllers().onDecided(host()));
+            whole.close(() -> target.controllers().onFenced(host()));
         }
     }
 
@@ -273,11 +273,11 @@ final class Controller {
         } else if (isDiscovery && keepAliveMillis == 0 && idleSeconds > DISCOVERY_SECONDS_MAX) {
             end("discovery took more than " + DISCOVERY_SECONDS_MAX + " s");
         } else if (isDiscovery) {
-            lookAtPortals();
+            refreshPortals();
         }
     }
 
-    private void lookAtPortals() {
+    private void refreshPortals() {
         List<Portal> now = target.volumes().portals(HostProtocol.NVME);
         if (!now.equals(portals)) {
             portals = now;
@@ -304,8 +304,8 @@ final class Controller {
             case AssociationEvent.MustClose(var reason) -> end(reason);
             // NVMe has no event for these; hosts see them in command statuses, if at all
             case AssociationEvent.VolumeReset _,
-                    AssociationEvent.RoomScarce _,
-                    AssociationEvent.RoomChanged _,
+                    AssociationEvent.SpaceLow _,
+                    AssociationEvent.TotalCapacityChanged _,
                     AssociationEvent.OwnerChoiceChanged _ -> {}
         }
     }
@@ -327,7 +327,7 @@ final class Controller {
     }
 
     DiscoveryLog discoveryLog() {
-        lookAtPortals();
+        refreshPortals();
         return new DiscoveryLog(
                 generation,
                 target.subsystem(),

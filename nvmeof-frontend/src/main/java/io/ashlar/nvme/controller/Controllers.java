@@ -64,13 +64,13 @@ public final class Controllers {
     }
 
     /**
-     * A controller of the host has ended; {@link #onDecided} follows once its commands are fenced.
+     * A controller of the host has ended; {@link #onFenced} follows once its commands are fenced.
      */
     synchronized void onEnding(String host) {
         endingCount.merge(host, 1, Integer::sum);
     }
 
-    void onDecided(String host) {
+    void onFenced(String host) {
         List<Runnable> waiting;
         synchronized (this) {
             int left = endingCount.merge(host, -1, Integer::sum);
@@ -89,7 +89,7 @@ public final class Controllers {
      * Runs the action on the shard once no command on the host's ended controllers can take effect,
      * because the host may retry those commands on its next controller.
      */
-    void whenDecided(String host, Shard shard, Runnable then) {
+    void whenFenced(String host, Shard shard, Runnable then) {
         synchronized (this) {
             if (endingCount.containsKey(host)) {
                 ending.computeIfAbsent(host, _ -> new ArrayList<>()).add(() -> shard.execute(then));

@@ -60,12 +60,13 @@ final class CopyCommand {
                 command.fail(Status.COMMAND_SIZE_LIMIT_EXCEEDED);
                 return;
             }
-            if (!IoCommands.isPossible(command, volume, first, blocks, false)) {
+            if (!IoCommands.validateRange(command, volume, first, blocks, false)) {
                 return;
             }
             sources.add(new IoRequest.Read(volume.id(), first * blockBytes, blocks * blockBytes));
         }
-        if (!IoCommands.isPossible(command, volume, command.entry().firstBlock(), total, false)) {
+        if (!IoCommands.validateRange(
+                command, volume, command.entry().firstBlock(), total, false)) {
             return;
         }
         int bytes = total * blockBytes;

@@ -15,7 +15,7 @@ import java.util.ArrayDeque;
  */
 final class Credit {
     /** Retry interval: other connections release memory without notifying this one. */
-    private static final long AGAIN_NANOS = 5_000_000;
+    private static final long RETRY_NANOS = 5_000_000;
 
     private record Waiting(Command command, int bytes, Runnable next) {}
 
@@ -25,7 +25,7 @@ final class Credit {
     private final Shard shard;
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
     private long used;
-    private boolean isAsking;
+    private boolean isRetryScheduled;
     private int running;
     private boolean isOverdrawn;
     private boolean isPaused;
@@ -84,13 +84,13 @@ final class Credit {
             next.run();
         } else {
             waiting.add(new Waiting(command, bytes, next));
-            askAgain();
+            scheduleRetry();
         }
     }
 
-    void giveBack(int bytes) {
+    void release(int bytes) {
         used -= bytes;
-        memory.giveBack(bytes);
+        memory.release(bytes);
         pace();
         admit();
     }
@@ -105,19 +105,19 @@ final class Credit {
                 first.command.credited(first.bytes);
                 first.next.run();
             } else {
-                askAgain();
+                scheduleRetry();
                 return;
             }
         }
     }
 
-    private void askAgain() {
-        if (!isAsking) {
-            isAsking = true;
+    private void scheduleRetry() {
+        if (!isRetryScheduled) {
+            isRetryScheduled = true;
             shard.schedule(
-                    AGAIN_NANOS,
+                    RETRY_NANOS,
                     () -> {
-                        isAsking = false;
+                        isRetryScheduled = false;
                         admit();
                     });
         }

@@ -25,7 +25,7 @@ public interface Effects {
      * Reads the socket immediately, without waiting for readiness, and passes the result to the
      * state machine even if it is empty.
      */
-    void look();
+    void readNow();
 
     /**
      * Serves the connection on another shard from now on. Nothing is read before {@code then} has

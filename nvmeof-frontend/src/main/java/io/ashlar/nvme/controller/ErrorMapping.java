@@ -25,9 +25,9 @@ final class ErrorMapping {
             case INVALID_RELEASE,
                     INVALID_RESERVATION,
                     NOT_RESERVED,
-                    NO_REGISTRATION_ROOM,
-                    NO_COPY_ROOM,
-                    COPY_POINT_OVER ->
+                    TOO_MANY_REGISTRATIONS,
+                    TOO_MANY_COPY_POINTS,
+                    COPY_POINT_EXPIRED ->
                     Status.INVALID_FIELD;
             case FENCED, OVERLOADED -> Status.INTERNAL_PATH_ERROR;
             case UNREACHABLE -> Status.ANA_INACCESSIBLE;

@@ -87,7 +87,7 @@ final class IoCommands {
     }
 
     /** Validates the range, and fails the command if it is invalid. */
-    static boolean isPossible(
+    static boolean validateRange(
             Command command, VolumeInfo volume, long block, int blocks, boolean hasData) {
         long all = volume.bytes() / volume.logicalBlockBytes();
         if (block < 0 || block > all - blocks) {
@@ -102,7 +102,7 @@ final class IoCommands {
     }
 
     private static void read(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), true)) {
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
             return;
         }
         int bytes = entry.blocks() * volume.logicalBlockBytes();
@@ -139,7 +139,7 @@ final class IoCommands {
     }
 
     private static void write(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), true)) {
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
             return;
         }
         command.receive(
@@ -155,7 +155,7 @@ final class IoCommands {
     }
 
     private static void compare(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), true)) {
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), true)) {
             return;
         }
         int bytes = entry.blocks() * volume.logicalBlockBytes();
@@ -176,7 +176,7 @@ final class IoCommands {
 
     /** Reads the range, which checks its checksums, and discards the data. */
     private static void verify(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), false)) {
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), false)) {
             return;
         }
         long offset = entry.firstBlock() * volume.logicalBlockBytes();
@@ -197,7 +197,7 @@ final class IoCommands {
     }
 
     private static void writeZeroes(Command command, SubmissionEntry entry, VolumeInfo volume) {
-        if (!isPossible(command, volume, entry.firstBlock(), entry.blocks(), false)) {
+        if (!validateRange(command, volume, entry.firstBlock(), entry.blocks(), false)) {
             return;
         }
         command.submit(

@@ -39,11 +39,11 @@ final class Namespaces {
 
     /** Loads the current state without reporting changes. */
     void reload() {
-        byId = look();
+        byId = load();
         anaGroups = group();
     }
 
-    private SortedMap<Integer, VolumeInfo> look() {
+    private SortedMap<Integer, VolumeInfo> load() {
         SortedMap<Integer, VolumeInfo> seen = new TreeMap<>();
         for (VolumeInfo volume : volumes.volumes(host).values()) {
             if (volume.id().value() <= IdentifyController.NAMESPACE_ID_MAX
@@ -57,7 +57,7 @@ final class Namespaces {
     /** Reloads the namespaces, and returns whether the host must be notified of a change. */
     boolean refresh() {
         SortedMap<Integer, VolumeInfo> former = byId;
-        byId = look();
+        byId = load();
         boolean isOther = false;
         SortedSet<Integer> all = new TreeSet<>(former.keySet());
         all.addAll(byId.keySet());

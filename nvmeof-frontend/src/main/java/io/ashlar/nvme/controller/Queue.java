@@ -36,8 +36,8 @@ final class Queue {
     private int head;
     private int transferTag;
     private boolean hasEnded;
-    private boolean isDecided;
-    private final List<Runnable> awaitingDecision = new ArrayList<>(0);
+    private boolean isFenced;
+    private final List<Runnable> awaitingFence = new ArrayList<>(0);
 
     /**
      * @param entries commands that the host may have in it
@@ -207,11 +207,11 @@ final class Queue {
      * @param done runs when none of its commands can take effect any more
      */
     void end(Runnable done) {
-        if (isDecided) {
+        if (isFenced) {
             done.run();
             return;
         }
-        awaitingDecision.add(done);
+        awaitingFence.add(done);
         if (hasEnded) {
             return;
         }
@@ -219,16 +219,16 @@ final class Queue {
         List.copyOf(commands.values()).forEach(Command::abandon);
         HostConnection open = host;
         if (open == null) {
-            onDecided();
+            onFenced();
         } else {
-            open.closed(this::onDecided);
+            open.closed(this::onFenced);
         }
     }
 
-    private void onDecided() {
-        isDecided = true;
-        List<Runnable> all = List.copyOf(awaitingDecision);
-        awaitingDecision.clear();
+    private void onFenced() {
+        isFenced = true;
+        List<Runnable> all = List.copyOf(awaitingFence);
+        awaitingFence.clear();
         all.forEach(Runnable::run);
     }
 }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects an NVMe/TCP socket to its {@link ConnectionMachine}. A connection that begins with a TLS
- * handshake is decrypted here and not in the pipeline, which {@link #look} bypasses.
+ * handshake is decrypted here and not in the pipeline, which {@link #readNow} bypasses.
  */
 final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Effects {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionHandler.class);
@@ -110,7 +110,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
 
     /** Bypasses Netty, which reads only after epoll has reported input. */
     @Override
-    public void look() {
+    public void readNow() {
         Channel channel = channel();
         if (isClosing()
                 || !channel.isActive()

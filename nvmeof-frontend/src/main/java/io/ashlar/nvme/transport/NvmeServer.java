@@ -1,8 +1,8 @@
 package io.ashlar.nvme.transport;
 
 import io.ashlar.nvme.controller.TargetContext;
+import io.ashlar.volume.transport.ConnectionSlots;
 import io.ashlar.volume.transport.FrontEndServer;
-import io.ashlar.volume.transport.Places;
 import io.ashlar.volume.transport.TransportLoops;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -26,8 +26,8 @@ public final class NvmeServer {
             List<InetSocketAddress> addresses,
             TargetContext target,
             boolean isForDiscovery,
-            Places all,
-            Places halfOpen) {
+            ConnectionSlots all,
+            ConnectionSlots halfOpen) {
         FrontEndServer.Handlers handlers =
                 (channel, onConnected) ->
                         new ConnectionHandler(target, channel, isForDiscovery, onConnected);

@@ -35,7 +35,7 @@ final class GroupClient implements BlockGroups {
         final Consumer<PgReply> done;
         long id;
         int attempt;
-        long leadEpoch;
+        long primaryEpoch;
         @Nullable ProcessId sentTo;
 
         /** Whether an earlier attempt has an unknown outcome. */
@@ -112,9 +112,9 @@ final class GroupClient implements BlockGroups {
         Member primary = config == null ? null : config.members().get(config.primary());
         if (config != null && primary != null) {
             item.attempt++;
-            item.leadEpoch = config.leadEpoch();
+            item.primaryEpoch = config.primaryEpoch();
             GroupRequest message =
-                    new GroupRequest(item.id, item.attempt, config.leadEpoch(), item.request);
+                    new GroupRequest(item.id, item.attempt, config.primaryEpoch(), item.request);
             if (transport.send(Lane.DATA, primary.node(), message)) {
                 item.sentTo = primary.process();
             }
@@ -155,7 +155,7 @@ final class GroupClient implements BlockGroups {
             }
             if (item.cancelled) {
                 outstanding.remove(item.id);
-            } else if (config != null && config.leadEpoch() != item.leadEpoch) {
+            } else if (config != null && config.primaryEpoch() != item.primaryEpoch) {
                 send(item);
             }
         }

@@ -18,18 +18,18 @@ import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubStatus;
-import io.ashlar.replication.group.follow.Follower;
-import io.ashlar.replication.group.follow.NearReads;
-import io.ashlar.replication.group.lead.Membership;
-import io.ashlar.replication.group.lead.Primary;
-import io.ashlar.replication.group.lead.RequestOrigin;
+import io.ashlar.replication.group.backup.Follower;
+import io.ashlar.replication.group.backup.LocalReads;
+import io.ashlar.replication.group.maintenance.ScrubRecord;
+import io.ashlar.replication.group.primary.Membership;
+import io.ashlar.replication.group.primary.Primary;
+import io.ashlar.replication.group.primary.RequestOrigin;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.LearnState;
 import io.ashlar.replication.group.replica.Proposals;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
-import io.ashlar.replication.group.shared.HandOvers.Leave;
-import io.ashlar.replication.group.upkeep.ScrubRecord;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.wire.ForwardMessage;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.ScrubMessage;
@@ -63,18 +63,18 @@ public final class PlacementGroup {
     private final Membership membership;
     private final ReplicaRemoval removal;
     private final Resignation resignation;
-    private final NearReads nearReads;
+    private final LocalReads localReads;
     private long configSinceNanos;
     private long joinedNanos;
     private final ScrubRecord scrubRecord;
 
     /** The last epoch in which a possibly lost log tail was logged. */
-    private long toldNotIntact;
+    private long loggedNotIntactEpoch;
 
     /** Whether an open job has work for this group. */
     private boolean hasJob;
 
-    private boolean isAtRest;
+    private boolean isIdle;
 
     /**
      * @param promised the highest epoch that this process has promised for the group, if it had it
@@ -95,13 +95,14 @@ public final class PlacementGroup {
         this.replica = new Replica(id, device, shard, environment.settings().logEntriesMax());
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
-                new GroupContext(id, environment, shard, proposals, view, this::leave, this::stir);
+                new GroupContext(
+                        id, environment, shard, proposals, view, this::leave, this::markActive);
         this.follower =
                 new Follower(context, environment, shard, replica, this::epoch, this::mayAnswer);
         this.membership = new Membership(context, environment);
         this.removal = new ReplicaRemoval(id, environment, shard, replica, follower);
         this.resignation = new Resignation(id, environment, replica);
-        this.nearReads = new NearReads(context, environment, replica, follower);
+        this.localReads = new LocalReads(context, environment, replica, follower);
         this.scrubRecord =
                 new ScrubRecord(
                         id,
@@ -117,10 +118,10 @@ public final class PlacementGroup {
     }
 
     public GroupStatus status() {
-        Primary lead = primary;
+        Primary active = primary;
         GroupStatus.Role role;
-        if (lead != null) {
-            role = lead.role();
+        if (active != null) {
+            role = active.role();
         } else if (follower.isLearner()) {
             role = GroupStatus.Role.LEARNER;
         } else if (config != null && config.isMember(environment.self())) {
@@ -134,16 +135,16 @@ public final class PlacementGroup {
                 epoch,
                 replica.lastSequence(),
                 replica.committed(),
-                lead == null ? 0 : lead.teaching().count(),
-                lead == null ? 0 : lead.teaching().bytesLeft());
+                active == null ? 0 : active.catchUps().count(),
+                active == null ? 0 : active.catchUps().bytesLeft());
     }
 
     /** Empty unless this process is the serving primary. */
     public Optional<ScrubStatus> scrubStatus() {
-        Primary lead = primary;
-        return lead == null || !lead.isServing()
+        Primary active = primary;
+        return active == null || !active.isServing()
                 ? Optional.empty()
-                : Optional.of(lead.scrub().status(environment.clock().nanos()));
+                : Optional.of(active.scrub().status(environment.clock().nanos()));
     }
 
     /** The scrub pass that the oldest running scrub job requests of this group. */
@@ -164,19 +165,19 @@ public final class PlacementGroup {
      * cannot store. It repeats its resignation until it is removed.
      */
     private void leave(String reason) {
-        stir();
+        markActive();
         if (resignation.begin(reason, config)) {
             if (environment.rules().has(Rule.RESIGN_CLOSES)) {
                 closePrimary();
             }
             follower.stop();
-            resignation.tell(config);
+            resignation.announce(config);
         }
     }
 
     /** Whether this process has resigned because its device failed. */
     public boolean hasLostItsDevice() {
-        return resignation.isUnderWay() && replica.device().failure().isPresent();
+        return resignation.isInProgress() && replica.device().failure().isPresent();
     }
 
     /** The primary has resigned, so a takeover need not wait for the grace period. */
@@ -211,7 +212,7 @@ public final class PlacementGroup {
     }
 
     /** Whether the group's pool is deleted, and this node has no data of it left. */
-    public boolean isOver() {
+    public boolean isDeleted() {
         return context.view().isPoolDeleted(id.pool())
                 && (removal.isDropped() || replica.device().failure().isPresent());
     }
@@ -220,7 +221,7 @@ public final class PlacementGroup {
 
     public void onView(ControlState newer) {
         assert shard.isCurrent();
-        stir();
+        markActive();
         ControlState former = context.view();
         context.onView(newer);
         if (newer.jobs() != jobsSeen) {
@@ -260,24 +261,24 @@ public final class PlacementGroup {
                             + replica.device().id()
                             + ", but the configuration names another device");
         }
-        if (resignation.isUnderWay() && environment.rules().has(Rule.RESIGN_CLOSES)) {
+        if (resignation.isInProgress() && environment.rules().has(Rule.RESIGN_CLOSES)) {
             closePrimary();
-            resignation.tell(next);
+            resignation.announce(next);
             return;
         }
         if (!next.isPrimary(environment.self()) || promisedMore) {
             closePrimary();
             if (next.isMember(environment.self())) {
-                follower.stopBefore(next.leadEpoch());
+                follower.stopBefore(next.primaryEpoch());
             } else if (!follower.isLearner()) {
                 follower.stop();
             } else {
-                follower.stopBefore(next.leadEpoch());
+                follower.stopBefore(next.primaryEpoch());
             }
             return;
         }
         follower.stop();
-        if (primary != null && primary.leadEpoch() == next.leadEpoch()) {
+        if (primary != null && primary.primaryEpoch() == next.primaryEpoch()) {
             primary.onConfig(next);
             return;
         }
@@ -314,7 +315,7 @@ public final class PlacementGroup {
                 change,
                 java.util.Objects.requireNonNull(config).epoch(),
                 against,
-                (context.mayCache() || !replica.isForced())
+                (context.mayCache() || !replica.isFsynced())
                         && environment.rules().has(Rule.SHRINK_FORCES));
     }
 
@@ -324,33 +325,33 @@ public final class PlacementGroup {
      * Whether the group has no work until an event, a device failure or an unresponsive member.
      * Ticks may skip it meanwhile.
      */
-    public boolean isAtRest() {
-        return isAtRest;
+    public boolean isIdle() {
+        return isIdle;
     }
 
     /** Ensures that the next tick processes this group. */
-    private void stir() {
-        isAtRest = false;
+    private void markActive() {
+        isIdle = false;
     }
 
     public void onTick() {
         assert shard.isCurrent();
         long now = environment.clock().nanos();
-        nearReads.onTick(now);
-        look(now);
+        localReads.onTick(now);
+        checkRole(now);
         PgConfig current = config;
-        isAtRest =
+        isIdle =
                 current != null
                         && epoch == current.epoch()
                         && !hasJob
-                        && !resignation.isUnderWay()
+                        && !resignation.isInProgress()
                         && proposals.isEmpty()
                         && (primary == null
-                                ? current.isMember(environment.self()) && nearReads.isAtRest()
-                                : primary.isAtRest(now) && membership.isSettled(current));
+                                ? current.isMember(environment.self()) && localReads.isIdle()
+                                : primary.isIdle(now) && membership.isSettled(current));
     }
 
-    private void look(long now) {
+    private void checkRole(long now) {
         PgConfig current = config;
         if (current == null) {
             if (context.view().isPoolDeleted(id.pool())) {
@@ -359,13 +360,13 @@ public final class PlacementGroup {
             return;
         }
         proposals.onTick(now);
-        if (!resignation.isUnderWay()) {
+        if (!resignation.isInProgress()) {
             replica.device()
                     .failure()
-                    .or(() -> primary == null ? Optional.empty() : primary.lookForStandstill(now))
+                    .or(() -> primary == null ? Optional.empty() : primary.detectHungDevice(now))
                     .ifPresent(this::leave);
         }
-        if (resignation.isUnderWay()) {
+        if (resignation.isInProgress()) {
             resignation.onTick(current, now);
             if (environment.rules().has(Rule.RESIGN_CLOSES)) {
                 return;
@@ -378,12 +379,12 @@ public final class PlacementGroup {
                 propose(change, null);
             }
         } else if (current.isMember(environment.self())) {
-            petitionIfSilent(current);
+            takeOverIfUnresponsive(current);
         } else if (context.isRegistered(environment.self())) {
             boolean member = current.members().containsKey(environment.self().node());
             if (member || (!environment.rules().has(Rule.RESTART_LAST) && isDown(current))) {
-                leadIfDown(current, now);
-            } else if (environment.handOvers().isAt(Leave.WANTS_OUT)) {
+                claimPrimaryIfDown(current, now);
+            } else if (environment.handOvers().isAt(ShutdownStage.LEAVING_GROUPS)) {
                 // graceful shutdown is in progress
             } else if (current.targets().contains(environment.self().node())) {
                 join(current, now);
@@ -394,16 +395,16 @@ public final class PlacementGroup {
     }
 
     /** Requests a takeover once the primary has been unresponsive for the grace period. */
-    private void petitionIfSilent(PgConfig current) {
-        Member leader = current.members().get(current.primary());
-        if (!proposals.isEmpty() || leader == null || epoch > current.epoch()) {
+    private void takeOverIfUnresponsive(PgConfig current) {
+        Member primaryMember = current.members().get(current.primary());
+        if (!proposals.isEmpty() || primaryMember == null || epoch > current.epoch()) {
             return;
         }
         // The isolation check comes late because it is expensive: it reads Raft's files.
-        if (environment.leases().mayPetition(leader.process(), configSinceNanos)
-                && !environment.judgesNobody()
-                && environment.leases().beginPetition(leader.process(), configSinceNanos)) {
-            propose(new Change.Petition(), leader.process());
+        if (environment.leases().mayTakeOver(primaryMember.process(), configSinceNanos)
+                && !environment.suspendsFailureDetection()
+                && environment.leases().beginTakeover(primaryMember.process(), configSinceNanos)) {
+            propose(new Change.Petition(), primaryMember.process());
         }
     }
 
@@ -411,7 +412,7 @@ public final class PlacementGroup {
      * After a restart, proposes this node as primary if it has not been removed from the
      * configuration within the grace period.
      */
-    private void leadIfDown(PgConfig current, long now) {
+    private void claimPrimaryIfDown(PgConfig current, long now) {
         Member former = current.members().get(environment.self().node());
         boolean wasMember = former != null || !environment.rules().has(Rule.RESTART_LAST);
         boolean sameDevice =
@@ -424,7 +425,7 @@ public final class PlacementGroup {
                 || replica.learnState() != null
                 || now - Math.max(environment.startedNanos(), configSinceNanos)
                         <= environment.settings().graceNanos()
-                || environment.judgesNobody()) {
+                || environment.suspendsFailureDetection()) {
             return;
         }
         if (isIntact(current)) {
@@ -445,8 +446,8 @@ public final class PlacementGroup {
         }
         String problem =
                 CachedWrites.whyNotLead(context.view(), current, environment.self().node());
-        if (problem != null && toldNotIntact != current.epoch()) {
-            toldNotIntact = current.epoch();
+        if (problem != null && loggedNotIntactEpoch != current.epoch()) {
+            loggedNotIntactEpoch = current.epoch();
             LOG.warn("{}: not proposing itself as primary: {}", id, problem);
         }
         return problem == null;
@@ -498,15 +499,16 @@ public final class PlacementGroup {
     /** Handles a message from another replica. */
     public void onMessage(ProcessId from, GroupMessage message) {
         assert shard.isCurrent();
-        stir();
-        boolean isClosed = resignation.isUnderWay() && environment.rules().has(Rule.RESIGN_CLOSES);
+        markActive();
+        boolean isClosed =
+                resignation.isInProgress() && environment.rules().has(Rule.RESIGN_CLOSES);
         // A primary whose view lacks the pool's deletion is ignored.
         if (isClosed || context.view().isPoolDeleted(id.pool())) {
             return;
         }
         switch (message) {
             case GroupMessage.Prepare prepare -> {
-                if (adopts(prepare.epoch(), prepare.leadEpoch())) {
+                if (acceptsEpoch(prepare.epoch(), prepare.primaryEpoch())) {
                     follower.onPrepare(from, prepare);
                 }
             }
@@ -517,64 +519,66 @@ public final class PlacementGroup {
                             .send(
                                     Lane.DATA,
                                     from.node(),
-                                    new ForwardMessage.DataMissing(id, unresolved.leadEpoch()));
+                                    new ForwardMessage.DataMissing(id, unresolved.primaryEpoch()));
             case ForwardMessage.DataMissing missing ->
-                    withPrimary(lead -> lead.onDataMissing(from, missing));
+                    withPrimary(active -> active.onDataMissing(from, missing));
             case GroupMessage.ReconcileRequest request -> {
-                if (adopts(request.epoch(), -1)) {
+                if (acceptsEpoch(request.epoch(), -1)) {
                     follower.onReconcileRequest(from, request);
                 }
             }
             case GroupMessage.LearnStart start -> {
-                if (adopts(start.epoch(), start.leadEpoch())) {
-                    removal.arrive();
+                if (acceptsEpoch(start.epoch(), start.primaryEpoch())) {
+                    removal.markInUse();
                     follower.onLearnStart(from, start);
                 }
             }
             case GroupMessage.Copy copy -> {
-                if (adopts(copy.epoch(), copy.leadEpoch())) {
+                if (acceptsEpoch(copy.epoch(), copy.primaryEpoch())) {
                     follower.onCopy(from, copy);
                 }
             }
             case GroupMessage.LearnWait wait -> follower.onLearnWait(from, wait);
             case GroupMessage.LearnDone done -> {
-                if (adopts(done.epoch(), done.leadEpoch())) {
+                if (acceptsEpoch(done.epoch(), done.primaryEpoch())) {
                     follower.onLearnDone(from, done);
                 }
             }
             case GroupMessage.CommitNote note -> {
-                if (adopts(note.epoch(), note.leadEpoch())) {
+                if (acceptsEpoch(note.epoch(), note.primaryEpoch())) {
                     follower.onCommitNote(from, note);
                 }
             }
             case GroupMessage.Resign resign -> onResign(from, resign);
             case GroupMessage.Fetch fetch when fetch.isRepairRequest() ->
-                    withPrimary(lead -> lead.mending().onRepairRequest(from, fetch));
+                    withPrimary(active -> active.repair().onRepairRequest(from, fetch));
             case GroupMessage.Fetch fetch -> follower.onFetch(from, fetch);
-            case GroupMessage.PrepareAck ack -> withPrimary(lead -> lead.onPrepareAck(from, ack));
+            case GroupMessage.PrepareAck ack ->
+                    withPrimary(active -> active.onPrepareAck(from, ack));
             case GroupMessage.ReconcileReply reply ->
-                    withPrimary(lead -> lead.onReconcileReply(from, reply));
-            case GroupMessage.Join join -> withPrimary(lead -> lead.teaching().onJoin(from, join));
+                    withPrimary(active -> active.onReconcileReply(from, reply));
+            case GroupMessage.Join join ->
+                    withPrimary(active -> active.catchUps().onJoin(from, join));
             case GroupMessage.Inventory inventory ->
-                    withPrimary(lead -> lead.teaching().onInventory(from, inventory));
+                    withPrimary(active -> active.catchUps().onInventory(from, inventory));
             case GroupMessage.CopyAck ack ->
-                    withPrimary(lead -> lead.teaching().onCopyAck(from, ack));
+                    withPrimary(active -> active.catchUps().onCopyAck(from, ack));
             case GroupMessage.LearnDoneAck ack ->
-                    withPrimary(lead -> lead.teaching().onLearnDoneAck(from, ack));
+                    withPrimary(active -> active.catchUps().onLearnDoneAck(from, ack));
             case GroupMessage.FetchReply reply ->
-                    withPrimary(lead -> lead.mending().onFetchReply(reply));
-            case GroupMessage.Lend lend -> nearReads.onLend(from, lend);
-            case GroupMessage.Recall recall -> nearReads.onRecall(from, recall);
-            case GroupMessage.Borrow borrow ->
-                    withPrimary(lead -> lead.loans().onBorrow(from, borrow));
+                    withPrimary(active -> active.repair().onFetchReply(reply));
+            case GroupMessage.ReadLeaseGrant lend -> localReads.onLend(from, lend);
+            case GroupMessage.Recall recall -> localReads.onRecall(from, recall);
+            case GroupMessage.ReadLeaseRequest borrow ->
+                    withPrimary(active -> active.readLeases().onBorrow(from, borrow));
             case GroupMessage.Returned returned ->
-                    withPrimary(lead -> lead.loans().onReturned(from, returned));
-            case ScrubMessage.ListChunks question -> follower.onListChunks(from, question);
-            case ScrubMessage.Inspect question -> follower.onInspect(from, question);
+                    withPrimary(active -> active.readLeases().onReturned(from, returned));
+            case ScrubMessage.ListChunks request -> follower.onListChunks(from, request);
+            case ScrubMessage.Inspect request -> follower.onInspect(from, request);
             case ScrubMessage.Chunks answer ->
-                    withPrimary(lead -> lead.scrub().onChunks(from, answer));
+                    withPrimary(active -> active.scrub().onChunks(from, answer));
             case ScrubMessage.Inspected answer ->
-                    withPrimary(lead -> lead.scrub().onInspected(from, answer));
+                    withPrimary(active -> active.scrub().onInspected(from, answer));
         }
     }
 
@@ -590,7 +594,7 @@ public final class PlacementGroup {
                 && (current == null || !current.isMember(environment.self()))) {
             return false;
         }
-        long since = current != null && epoch == current.epoch() ? current.leadEpoch() : epoch;
+        long since = current != null && epoch == current.epoch() ? current.primaryEpoch() : epoch;
         return messageEpoch >= since || !environment.rules().has(Rule.EPOCH_CHECK);
     }
 
@@ -608,12 +612,12 @@ public final class PlacementGroup {
      * Those are still accepted unless a later term was promised, because they are not resent to a
      * learner.
      *
-     * @param leadEpoch the sender's term, or -1 if it does not matter
+     * @param primaryEpoch the sender's term, or -1 if it does not matter
      */
-    private boolean adopts(long messageEpoch, long leadEpoch) {
-        boolean ofPresentLead =
-                config != null && epoch == config.epoch() && leadEpoch == config.leadEpoch();
-        if (messageEpoch < epoch && !ofPresentLead && environment.rules().has(Rule.EPOCH_CHECK)) {
+    private boolean acceptsEpoch(long messageEpoch, long primaryEpoch) {
+        boolean isOfCurrentTerm =
+                config != null && epoch == config.epoch() && primaryEpoch == config.primaryEpoch();
+        if (messageEpoch < epoch && !isOfCurrentTerm && environment.rules().has(Rule.EPOCH_CHECK)) {
             environment.counters().stale.increment();
             return false;
         }
@@ -629,20 +633,20 @@ public final class PlacementGroup {
      * the primary of that term.
      */
     public void onRequest(
-            long leadEpoch,
+            long primaryEpoch,
             PgRequest request,
             RequestOrigin origin,
             Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();
-        Primary lead = primary;
+        Primary active = primary;
         boolean meant =
-                lead != null
-                        && (lead.leadEpoch() == leadEpoch
+                active != null
+                        && (active.primaryEpoch() == primaryEpoch
                                 || !environment.rules().has(Rule.REQUEST_LEAD));
-        if (lead == null || !meant) {
+        if (active == null || !meant) {
             answer.accept(Optional.empty());
         } else {
-            lead.requests().submit(request, origin, answer);
+            active.requests().submit(request, origin, answer);
         }
     }
 
@@ -650,24 +654,24 @@ public final class PlacementGroup {
      * Handles a read of an owner on this node. The reply is empty if the primary must serve it:
      * this process is not a backup, or may lack the latest write.
      */
-    public void readNear(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
+    public void readLocally(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
         assert shard.isCurrent();
-        stir();
-        if (primary != null || resignation.isUnderWay()) {
+        markActive();
+        if (primary != null || resignation.isInProgress()) {
             answer.accept(Optional.empty());
         } else {
-            nearReads.read(read, answer);
+            localReads.read(read, answer);
         }
     }
 
     /** Whether a local read would be served now; for the simulation's invariants. */
-    public boolean readsNear() {
-        return primary == null && !resignation.isUnderWay() && nearReads.mayRead();
+    public boolean servesLocalReads() {
+        return primary == null && !resignation.isInProgress() && localReads.mayRead();
     }
 
     /** A stream to a process was established. */
     public void onConnected(ProcessId peer) {
-        stir();
+        markActive();
         if (primary != null) {
             primary.onConnected(peer);
         }

@@ -6,7 +6,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
-import io.ashlar.replication.group.follow.Follower;
+import io.ashlar.replication.group.backup.Follower;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import org.slf4j.Logger;
@@ -30,8 +30,8 @@ final class ReplicaRemoval {
     private final Follower follower;
     private boolean mayHold = true;
     private boolean isDropped;
-    private boolean asking;
-    private long askedNanos;
+    private boolean isAwaitingReadIndex;
+    private long requestedNanos;
 
     ReplicaRemoval(
             PgId pg,
@@ -44,11 +44,11 @@ final class ReplicaRemoval {
         this.shard = shard;
         this.replica = replica;
         this.follower = follower;
-        this.askedNanos = environment.clock().nanos() - environment.settings().joinNanos();
+        this.requestedNanos = environment.clock().nanos() - environment.settings().joinNanos();
     }
 
     /** Records that the group may write to the device again. */
-    void arrive() {
+    void markInUse() {
         mayHold = true;
         isDropped = false;
     }
@@ -65,29 +65,29 @@ final class ReplicaRemoval {
 
     void onTick(ControlState view, long nowNanos) {
         if (!mayHold
-                || asking
-                || nowNanos - askedNanos < environment.settings().joinNanos()
+                || isAwaitingReadIndex
+                || nowNanos - requestedNanos < environment.settings().joinNanos()
                 || !replica.mayDrop()
-                || !isOver(view)) {
+                || !isUnneeded(view)) {
             return;
         }
-        askedNanos = nowNanos;
-        asking = true;
+        requestedNanos = nowNanos;
+        isAwaitingReadIndex = true;
         environment
                 .metadata()
                 .readBarrier(
                         shard,
                         index -> {
-                            asking = false;
+                            isAwaitingReadIndex = false;
                             if (index >= 0
                                     && replica.mayDrop()
-                                    && isOver(environment.metadata().state())) {
+                                    && isUnneeded(environment.metadata().state())) {
                                 drop();
                             }
                         });
     }
 
-    private boolean isOver(ControlState state) {
+    private boolean isUnneeded(ControlState state) {
         PgConfig config = state.placementGroups().get(pg);
         Pool pool = state.pools().get(pg.pool());
         NodeId self = environment.self().node();

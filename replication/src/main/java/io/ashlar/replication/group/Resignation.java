@@ -27,7 +27,7 @@ final class Resignation {
     /** Null unless a resignation is in progress. */
     private @Nullable String reason;
 
-    private long toldNanos;
+    private long announcedNanos;
 
     Resignation(PgId pg, GroupEnvironment environment, Replica replica) {
         this.pg = pg;
@@ -35,23 +35,23 @@ final class Resignation {
         this.replica = replica;
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return reason != null;
     }
 
     /**
      * Starts the resignation. Returns false if one is in progress, or if this is the only member.
      */
-    boolean begin(String why, @Nullable PgConfig config) {
+    boolean begin(String cause, @Nullable PgConfig config) {
         if (reason != null) {
             return false;
         }
-        if (config != null && isStranded(config)) {
-            environment.fatal().accept(pg + ": " + why);
+        if (config != null && isSoleMember(config)) {
+            environment.fatal().accept(pg + ": " + cause);
             return false;
         }
-        LOG.error("{}: leaving the group: {}", pg, why);
-        reason = why;
+        LOG.error("{}: leaving the group: {}", pg, cause);
+        reason = cause;
         return true;
     }
 
@@ -72,15 +72,15 @@ final class Resignation {
      * Whether this is the only member and its device works. A restart then reloads the replica, and
      * resumes as primary.
      */
-    private boolean isStranded(PgConfig current) {
+    private boolean isSoleMember(PgConfig current) {
         return replica.device().failure().isEmpty()
                 && !isMisplaced(current)
                 && current.isMember(environment.self())
                 && current.members().size() == 1;
     }
 
-    void tell(@Nullable PgConfig current) {
-        toldNanos = environment.clock().nanos();
+    void announce(@Nullable PgConfig current) {
+        announcedNanos = environment.clock().nanos();
         if (current == null || !current.isMember(environment.self())) {
             return;
         }
@@ -92,7 +92,7 @@ final class Resignation {
                         isToAll
                                 ? new GroupMessage.Resign(pg, current.epoch())
                                 : new GroupMessage.PrepareAck(
-                                        pg, current.epoch(), current.leadEpoch(), 0, 0, true);
+                                        pg, current.epoch(), current.primaryEpoch(), 0, 0, true);
                 environment.transport().send(Lane.DATA, node, message);
             }
         }
@@ -100,12 +100,12 @@ final class Resignation {
 
     /** Resends the resignation. Once removed, a process with a working device may rejoin. */
     void onTick(PgConfig current, long now) {
-        if (isStranded(current)) {
+        if (isSoleMember(current)) {
             // the last other member was removed after this one had resigned
             environment.fatal().accept(pg + ": " + reason);
         } else if (current.isMember(environment.self())) {
-            if (now - toldNanos >= environment.settings().resendNanos()) {
-                tell(current);
+            if (now - announcedNanos >= environment.settings().resendNanos()) {
+                announce(current);
             }
         } else if (replica.device().failure().isEmpty()) {
             reason = null;

@@ -6,8 +6,8 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.replication.wire.LeaseMessage.Beacon;
-import io.ashlar.replication.wire.LeaseMessage.BeaconAnswer;
+import io.ashlar.replication.wire.LeaseMessage.Heartbeat;
+import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -35,7 +35,7 @@ public final class Leases {
         final ArrayDeque<Answer> answers = new ArrayDeque<>();
         int freePercent = 100;
         long answeredNanos = NEVER;
-        int petitions;
+        int takeovers;
         boolean leaving;
         boolean wantsOut;
     }
@@ -63,28 +63,29 @@ public final class Leases {
      * Answers a heartbeat, unless a takeover request against its sender is open. An isolated sender
      * gets a reply that grants no lease and does not restart the grace period.
      */
-    public synchronized Optional<BeaconAnswer> onBeacon(
-            ProcessId from, Beacon beacon, long configIndex, int freePercent) {
+    public synchronized Optional<HeartbeatReply> onHeartbeat(
+            ProcessId from, Heartbeat heartbeat, long configIndex, int freePercent) {
         Peer peer = peer(from);
-        peer.leaving = beacon.leaving();
-        peer.wantsOut = beacon.wantsOut();
-        if (peer.petitions > 0 && rules.has(Rule.LEASE_WITHHELD)) {
+        peer.leaving = heartbeat.leaving();
+        peer.wantsOut = heartbeat.wantsOut();
+        if (peer.takeovers > 0 && rules.has(Rule.LEASE_WITHHELD)) {
             return Optional.empty();
         }
-        if (beacon.deaf() && rules.has(Rule.DEAF_IS_SILENT)) {
-            configIndex = BeaconAnswer.NO_LEASE;
+        if (heartbeat.isolated() && rules.has(Rule.DEAF_IS_SILENT)) {
+            configIndex = HeartbeatReply.NO_LEASE;
         } else {
             peer.answeredNanos = clock.nanos();
         }
         return Optional.of(
-                new BeaconAnswer(from.incarnation(), beacon.sentNanos(), configIndex, freePercent));
+                new HeartbeatReply(
+                        from.incarnation(), heartbeat.sentNanos(), configIndex, freePercent));
     }
 
     /**
      * Records a reply. The lease starts when the heartbeat was sent, and only if this process sent
      * it: an earlier process may have had a different clock.
      */
-    public synchronized void onAnswer(ProcessId from, BeaconAnswer answer) {
+    public synchronized void onAnswer(ProcessId from, HeartbeatReply answer) {
         if (answer.incarnation() != self.incarnation() && rules.has(Rule.INCARNATION)) {
             return;
         }
@@ -125,7 +126,7 @@ public final class Leases {
     }
 
     /** Whether the process has answered no heartbeat sent within the last {@code nanos}. */
-    public synchronized boolean isSilent(ProcessId member, long nanos) {
+    public synchronized boolean isUnresponsive(ProcessId member, long nanos) {
         Peer peer = peers.get(member);
         return peer == null
                 || peer.answers.isEmpty()
@@ -163,7 +164,7 @@ public final class Leases {
     public synchronized int freePercent() {
         int least = 100;
         for (Map.Entry<ProcessId, Peer> each : peers.entrySet()) {
-            if (!isSilent(each.getKey(), 2 * settings.graceNanos())) {
+            if (!isUnresponsive(each.getKey(), 2 * settings.graceNanos())) {
                 least = Math.min(least, each.getValue().freePercent);
             }
         }
@@ -179,7 +180,7 @@ public final class Leases {
         for (ProcessId process : processes) {
             Peer peer = peers.get(process);
             if (peer == null
-                    || peer.petitions > 0
+                    || peer.takeovers > 0
                     || peer.answeredNanos == NEVER
                     || now - peer.answeredNanos > settings.graceNanos() / 2
                     || peer.answers.isEmpty()
@@ -191,8 +192,8 @@ public final class Leases {
         return true;
     }
 
-    /** Whether {@link #beginPetition} would succeed now. */
-    public synchronized boolean mayPetition(ProcessId primary, long sinceNanos) {
+    /** Whether {@link #beginTakeover} would succeed now. */
+    public synchronized boolean mayTakeOver(ProcessId primary, long sinceNanos) {
         return isGraceOver(peer(primary), sinceNanos);
     }
 
@@ -204,19 +205,19 @@ public final class Leases {
     /**
      * Starts a takeover if this process has answered none of the primary's heartbeats for the grace
      * period. If it never sent one, the grace period starts at {@code sinceNanos}. Its heartbeats
-     * are then not answered until {@link #petitionDecided}.
+     * are then not answered until {@link #takeoverDecided}.
      */
-    public synchronized boolean beginPetition(ProcessId primary, long sinceNanos) {
+    public synchronized boolean beginTakeover(ProcessId primary, long sinceNanos) {
         Peer peer = peer(primary);
         if (!isGraceOver(peer, sinceNanos)) {
             return false;
         }
-        peer.petitions++;
+        peer.takeovers++;
         return true;
     }
 
     /** Called once this process's view includes the outcome of a takeover request. */
-    public synchronized void petitionDecided(ProcessId primary) {
-        peer(primary).petitions--;
+    public synchronized void takeoverDecided(ProcessId primary) {
+        peer(primary).takeovers--;
     }
 }

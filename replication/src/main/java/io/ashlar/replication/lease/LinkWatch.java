@@ -26,12 +26,12 @@ import java.util.TreeSet;
  */
 public final class LinkWatch {
     /** The initial hold-down time. */
-    static final long CALM_NANOS_MIN = 10_000_000_000L;
+    static final long HOLD_DOWN_NANOS_MIN = 10_000_000_000L;
 
-    static final long CALM_NANOS_MAX = 300_000_000_000L;
+    static final long HOLD_DOWN_NANOS_MAX = 300_000_000_000L;
 
     /** A link's history is dropped after it has been up for this many hold-down times. */
-    private static final int CALMS_KEPT = 10;
+    private static final int HOLD_DOWNS_KEPT = 10;
 
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -48,32 +48,32 @@ public final class LinkWatch {
     }
 
     /** The history of a link that has been broken. */
-    private static final class Trouble {
+    private static final class LinkHistory {
         long brokenNanos = NEVER;
-        long wholeNanos = NEVER;
-        long calmNanos;
+        long upNanos = NEVER;
+        long stableNanos;
         boolean counts;
     }
 
     private final NodeId self;
     private final Clock clock;
     private final long silenceNanos;
-    private final long beaconNanos;
+    private final long heartbeatNanos;
     private final Map<NodeId, Report> reports = new TreeMap<>();
 
     /** Since when each node has been continuously live. */
     private final Map<NodeId, Long> aliveNanos = new TreeMap<>();
 
-    private final Map<Pair, Trouble> troubles = new LinkedHashMap<>();
-    private long lookedNanos;
-    private volatile Links links = Links.WHOLE;
+    private final Map<Pair, LinkHistory> histories = new LinkedHashMap<>();
+    private long updatedNanos;
+    private volatile Links links = Links.INTACT;
 
     public LinkWatch(NodeId self, Clock clock, ReplicationSettings settings) {
         this.self = self;
         this.clock = clock;
         this.silenceNanos = settings.leaseNanos();
-        this.beaconNanos = settings.beaconNanos();
-        this.lookedNanos = clock.nanos();
+        this.heartbeatNanos = settings.heartbeatNanos();
+        this.updatedNanos = clock.nanos();
     }
 
     /** Returns the link states as of the last update. */
@@ -82,7 +82,7 @@ public final class LinkWatch {
     }
 
     /** Records a heartbeat, with the nodes that its sender receives nothing from. */
-    public synchronized void onBeacon(NodeId from, Collection<NodeId> unheard) {
+    public synchronized void onHeartbeat(NodeId from, Collection<NodeId> unheard) {
         reports.put(from, new Report(new TreeSet<>(unheard), clock.nanos()));
     }
 
@@ -92,35 +92,37 @@ public final class LinkWatch {
      * @param nodes all registered nodes
      * @return the nodes that this one receives nothing from, to be sent in the heartbeat
      */
-    public synchronized List<NodeId> look(Collection<NodeId> nodes) {
+    public synchronized List<NodeId> update(Collection<NodeId> nodes) {
         long now = clock.nanos();
-        long stood = now - lookedNanos - 2 * beaconNanos;
-        lookedNanos = now;
-        if (stood > 0) {
+        long pausedNanos = now - updatedNanos - 2 * heartbeatNanos;
+        updatedNanos = now;
+        if (pausedNanos > 0) {
             // This process was paused or late, so the peers' heartbeats may still be unread.
-            reports.replaceAll((_, report) -> new Report(report.unheard, report.atNanos + stood));
-            troubles.values().forEach(trouble -> trouble.brokenNanos = NEVER);
+            reports.replaceAll(
+                    (_, report) -> new Report(report.unheard, report.atNanos + pausedNanos));
+            histories.values().forEach(history -> history.brokenNanos = NEVER);
         }
         reports.keySet().retainAll(nodes);
         aliveNanos.keySet().retainAll(nodes);
-        troubles.keySet()
+        histories
+                .keySet()
                 .removeIf(pair -> !nodes.contains(pair.one) || !nodes.contains(pair.other));
         reports.remove(self);
         TreeSet<NodeId> unheard = new TreeSet<>(nodes);
         unheard.remove(self);
         unheard.removeIf(this::isHeard);
         reports.put(self, new Report(unheard, now));
-        noteWhoLives(nodes, now);
-        links = judge(lost(), now);
+        updateLiveNodes(nodes, now);
+        links = evaluate(lost(), now);
         return new ArrayList<>(unheard);
     }
 
     private boolean isHeard(NodeId node) {
         Report report = reports.get(node);
-        return report != null && lookedNanos - report.atNanos < silenceNanos;
+        return report != null && updatedNanos - report.atNanos < silenceNanos;
     }
 
-    private void noteWhoLives(Collection<NodeId> nodes, long now) {
+    private void updateLiveNodes(Collection<NodeId> nodes, long now) {
         for (NodeId node : nodes) {
             boolean lives = false;
             for (NodeId other : reports.keySet()) {
@@ -154,11 +156,12 @@ public final class LinkWatch {
         return lost;
     }
 
-    private Links judge(TreeSet<Link> lost, long now) {
-        lost.forEach(link -> troubles.computeIfAbsent(Pair.of(link), _ -> new Trouble()));
+    private Links evaluate(TreeSet<Link> lost, long now) {
+        lost.forEach(link -> histories.computeIfAbsent(Pair.of(link), _ -> new LinkHistory()));
         TreeSet<Link> counting = new TreeSet<>();
-        TreeSet<Link> mended = new TreeSet<>();
-        troubles.entrySet()
+        TreeSet<Link> restored = new TreeSet<>();
+        histories
+                .entrySet()
                 .removeIf(each -> {
                     Pair pair = each.getKey();
                     Link there = new Link(pair.one, pair.other);
@@ -166,17 +169,19 @@ public final class LinkWatch {
                     boolean isLost = lost.contains(there) || lost.contains(back);
                     boolean areAlive =
                             aliveNanos.containsKey(pair.one) && aliveNanos.containsKey(pair.other);
-                    Trouble trouble = each.getValue();
-                    look(trouble, isLost, areAlive, isSettled(pair, now), now);
-                    if (trouble.counts && isLost) {
+                    LinkHistory history = each.getValue();
+                    update(history, isLost, areAlive, isSettled(pair, now), now);
+                    if (history.counts && isLost) {
                         counting.addAll(List.of(there, back));
-                    } else if (trouble.counts && areAlive) {
-                        mended.add(there);
+                    } else if (history.counts && areAlive) {
+                        restored.add(there);
                     }
-                    return isForgotten(trouble, now);
+                    return isForgotten(history, now);
                 });
         counting.retainAll(lost);
-        return counting.isEmpty() && mended.isEmpty() ? Links.WHOLE : new Links(counting, mended);
+        return counting.isEmpty() && restored.isEmpty()
+                ? Links.INTACT
+                : new Links(counting, restored);
     }
 
     /** A node that has just started does not reach all peers at the same moment. */
@@ -185,37 +190,38 @@ public final class LinkWatch {
                 && now - aliveNanos.getOrDefault(pair.other, now) > 2 * silenceNanos;
     }
 
-    private void look(
-            Trouble trouble, boolean isLost, boolean areAlive, boolean areSettled, long now) {
+    private void update(
+            LinkHistory history, boolean isLost, boolean areAlive, boolean areSettled, long now) {
         if (!isLost) {
-            trouble.brokenNanos = NEVER;
+            history.brokenNanos = NEVER;
             if (!areAlive) {
-                trouble.wholeNanos = NEVER;
-            } else if (trouble.wholeNanos == NEVER) {
-                trouble.wholeNanos = now;
+                history.upNanos = NEVER;
+            } else if (history.upNanos == NEVER) {
+                history.upNanos = now;
             }
-            trouble.counts &=
-                    trouble.wholeNanos == NEVER || now - trouble.wholeNanos < trouble.calmNanos;
+            history.counts &=
+                    history.upNanos == NEVER || now - history.upNanos < history.stableNanos;
             return;
         }
-        if (trouble.counts) {
-            trouble.wholeNanos = NEVER;
+        if (history.counts) {
+            history.upNanos = NEVER;
             return;
         }
         // Peers do not all notice a crashed node in the same heartbeat interval.
-        if (trouble.brokenNanos == NEVER || !areSettled) {
-            trouble.brokenNanos = now;
-        } else if (now - trouble.brokenNanos >= 2 * beaconNanos) {
-            trouble.counts = true;
-            trouble.wholeNanos = NEVER;
-            trouble.calmNanos = Math.clamp(2 * trouble.calmNanos, CALM_NANOS_MIN, CALM_NANOS_MAX);
+        if (history.brokenNanos == NEVER || !areSettled) {
+            history.brokenNanos = now;
+        } else if (now - history.brokenNanos >= 2 * heartbeatNanos) {
+            history.counts = true;
+            history.upNanos = NEVER;
+            history.stableNanos =
+                    Math.clamp(2 * history.stableNanos, HOLD_DOWN_NANOS_MIN, HOLD_DOWN_NANOS_MAX);
         }
     }
 
-    private static boolean isForgotten(Trouble trouble, long now) {
-        return !trouble.counts
-                && trouble.brokenNanos == NEVER
-                && (trouble.wholeNanos == NEVER
-                        || now - trouble.wholeNanos >= CALMS_KEPT * trouble.calmNanos);
+    private static boolean isForgotten(LinkHistory history, long now) {
+        return !history.counts
+                && history.brokenNanos == NEVER
+                && (history.upNanos == NEVER
+                        || now - history.upNanos >= HOLD_DOWNS_KEPT * history.stableNanos);
     }
 }

@@ -69,7 +69,7 @@ final class Families {
         return null;
     }
 
-    void tell(Consumer<MessageFamily> news) {
+    void notifyAllFamilies(Consumer<MessageFamily> news) {
         for (MessageFamily family : families) {
             try {
                 news.accept(family);

@@ -73,7 +73,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
 
     /** Whether this end may send keepalives. */
     boolean maySend() {
-        return isStanding();
+        return isEstablished();
     }
 
     final boolean isEncrypting() {
@@ -86,7 +86,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
     }
 
     /** Whether the handshake has completed. */
-    abstract boolean isStanding();
+    abstract boolean isEstablished();
 
     /**
      * Handles a frame with valid checksums and sequence number.
@@ -146,7 +146,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         } catch (WireFormatException e) {
             end("bad frame: " + e.getMessage());
         }
-        if (isStanding()) {
+        if (isEstablished()) {
             silentTicks = 0;
         }
     }
@@ -192,7 +192,7 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         if (revocation.isPresent()) {
             end(revocation.get());
         } else if (++silentTicks > SILENT_TICKS_MAX) {
-            end(isStanding() ? "silent for " + SILENT_TICKS_MAX + " s" : "handshake timed out");
+            end(isEstablished() ? "silent for " + SILENT_TICKS_MAX + " s" : "handshake timed out");
         } else if (maySend() && tcp().isWritable()) {
             sendFrame(PeerFrame.beat(channel().alloc()));
         }

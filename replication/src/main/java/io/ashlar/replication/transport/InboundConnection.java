@@ -32,7 +32,7 @@ final class InboundConnection extends FrameDecoder {
     private final InboundUpgrade upgrade = new InboundUpgrade(this);
     private boolean moving;
     private boolean confirmed;
-    private boolean holdsBack;
+    private boolean isPaused;
     private boolean hasLeftTls;
 
     InboundConnection(TransportLane lane) {
@@ -49,13 +49,13 @@ final class InboundConnection extends FrameDecoder {
     }
 
     @Override
-    boolean isStanding() {
+    boolean isEstablished() {
         return peer != null;
     }
 
     @Override
     boolean maySend() {
-        return isStanding() && (confirmed || !hasLeftTls);
+        return isEstablished() && (confirmed || !hasLeftTls);
     }
 
     @Override
@@ -125,34 +125,36 @@ final class InboundConnection extends FrameDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         super.channelReadComplete(context);
-        holdBackIfLaden();
+        pauseIfOverloaded();
     }
 
-    boolean holdsBack() {
-        return holdsBack;
+    boolean isPaused() {
+        return isPaused;
     }
 
     /** Called after a read from either link. */
-    void holdBackIfLaden() {
-        if (!holdsBack && lane.lane() == Lane.DATA && lane.settings().isLaden().getAsBoolean()) {
-            setHoldsBack(true);
-            lane.shard().schedule(HELD_NANOS, this::readOnIfLight);
+    void pauseIfOverloaded() {
+        if (!isPaused
+                && lane.lane() == Lane.DATA
+                && lane.settings().isOverloaded().getAsBoolean()) {
+            setPaused(true);
+            lane.shard().schedule(HELD_NANOS, this::resumeIfNotOverloaded);
         }
     }
 
-    private void readOnIfLight() {
+    private void resumeIfNotOverloaded() {
         if (isEnded()) {
             return;
         }
-        if (lane.settings().isLaden().getAsBoolean()) {
-            lane.shard().schedule(HELD_NANOS, this::readOnIfLight);
+        if (lane.settings().isOverloaded().getAsBoolean()) {
+            lane.shard().schedule(HELD_NANOS, this::resumeIfNotOverloaded);
         } else {
-            setHoldsBack(false);
+            setPaused(false);
         }
     }
 
-    private void setHoldsBack(boolean holds) {
-        holdsBack = holds;
+    private void setPaused(boolean holds) {
+        isPaused = holds;
         tcp().setReading(!holds);
         upgrade.updateReading();
     }
@@ -162,7 +164,7 @@ final class InboundConnection extends FrameDecoder {
         boolean wasHeard = wasHeard();
         super.onTick();
         upgrade.onTick(wasHeard);
-        if (holdsBack && !isEnded()) {
+        if (isPaused && !isEnded()) {
             tcp().readOnce();
         }
     }

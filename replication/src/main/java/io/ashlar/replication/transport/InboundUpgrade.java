@@ -96,7 +96,7 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
 
     void updateReading() {
         if (link != null) {
-            link.setReading(isSwitched && !connection.holdsBack());
+            link.setReading(isSwitched && !connection.isPaused());
         }
     }
 
@@ -107,7 +107,7 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
     public void onBytes(ByteBuf bytes) {
         try {
             reader.read(bytes);
-            connection.holdBackIfLaden();
+            connection.pauseIfOverloaded();
         } catch (WireFormatException e) {
             onFailure("bad frame from UCX: " + e.getMessage());
         }
@@ -138,7 +138,7 @@ final class InboundUpgrade implements Link.Listener, FrameReader.Sink {
      * @param wasHeard whether the peer sent anything over TCP since the last tick
      */
     void onTick(boolean wasHeard) {
-        if (link != null && isSwitched && connection.holdsBack()) {
+        if (link != null && isSwitched && connection.isPaused()) {
             link.readOnce();
         }
         if (link != null) {

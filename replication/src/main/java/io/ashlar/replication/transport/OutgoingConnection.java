@@ -35,7 +35,7 @@ final class OutgoingConnection extends FrameDecoder {
     }
 
     @Override
-    boolean isStanding() {
+    boolean isEstablished() {
         return queue != null;
     }
 
@@ -68,7 +68,7 @@ final class OutgoingConnection extends FrameDecoder {
             stopEncryptingIfAgreed();
             SendQueue opened = stream.newQueue();
             queue = opened;
-            stream.onStanding(this, accepting, ack.versionMax(), opened);
+            stream.onEstablished(this, accepting, ack.versionMax(), opened);
             // Notifies the peer immediately that this stream can carry replies
             // (InboundConnection#onBeat).
             sendFrame(PeerFrame.beat(channel().alloc()));
@@ -87,7 +87,7 @@ final class OutgoingConnection extends FrameDecoder {
     void onTick() {
         boolean wasHeard = wasHeard();
         super.onTick();
-        if (isStanding() && !isEnded()) {
+        if (isEstablished() && !isEnded()) {
             upgrade.onTick(wasHeard);
         }
     }

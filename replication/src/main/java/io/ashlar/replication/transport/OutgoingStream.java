@@ -36,16 +36,16 @@ final class OutgoingStream {
     private final LinkUsage usage = new LinkUsage();
 
     /** The established stream, or null. Written by the loop. */
-    private volatile @Nullable Standing standing;
+    private volatile @Nullable Established established;
 
     private @Nullable OutgoingConnection connection;
     private Shard.@Nullable Cancellable retry;
     private boolean closed;
     private int failures;
-    private String lastComplaint = "";
+    private String lastFailure = "";
 
     /** An established stream. */
-    private record Standing(
+    private record Established(
             ProcessId peer, int versionMax, SendQueue queue, OutgoingConnection connection) {}
 
     OutgoingStream(TransportLane lane, NodeId to) {
@@ -54,8 +54,8 @@ final class OutgoingStream {
     }
 
     /** Whether the stream is established. Thread-safe. */
-    boolean isStanding() {
-        return standing != null;
+    boolean isEstablished() {
+        return established != null;
     }
 
     /**
@@ -63,16 +63,16 @@ final class OutgoingStream {
      * Thread-safe.
      */
     boolean send(ByteBuf frame) {
-        Standing now = standing;
+        Established now = established;
         if (now == null || PeerFrame.version(frame) > now.versionMax) {
             return false;
         }
         return switch (now.queue.offer(frame)) {
             case QUEUED -> true;
-            case WAKE -> tellLoop(now.connection::drain);
+            case WAKE -> runOnLoop(now.connection::drain);
             case CLOSED -> false;
             case OVERFLOW -> {
-                tellLoop(() ->
+                runOnLoop(() ->
                         now.connection.end(
                                 "too slow: " + lane.settings().queueBytesMax() + " bytes queued"));
                 yield false;
@@ -80,7 +80,7 @@ final class OutgoingStream {
         };
     }
 
-    private boolean tellLoop(Runnable task) {
+    private boolean runOnLoop(Runnable task) {
         try {
             shard().execute(task);
         } catch (RejectedExecutionException _) {
@@ -149,7 +149,7 @@ final class OutgoingStream {
                 .name("ashlar-resolve-" + host)
                 .start(() -> {
                     InetSocketAddress resolved = new InetSocketAddress(host, port);
-                    tellLoop(() -> {
+                    runOnLoop(() -> {
                         if (resolved.isUnresolved()) {
                             onFailure("no address for the name " + host);
                         } else {
@@ -183,17 +183,17 @@ final class OutgoingStream {
                 });
     }
 
-    void onStanding(OutgoingConnection by, ProcessId peer, int versionMax, SendQueue queue) {
-        lastComplaint = "";
+    void onEstablished(OutgoingConnection by, ProcessId peer, int versionMax, SendQueue queue) {
+        lastFailure = "";
         LOG.info("{} stream to {} established", lane.lane(), peer);
         // Publish the queue before notifying, since a family may send from connected(). Nothing is
         // written until all families are notified, because that takes another loop iteration.
-        standing = new Standing(peer, versionMax, queue, by);
+        established = new Established(peer, versionMax, queue, by);
         lane.connected(peer);
     }
 
-    boolean isStandingTo(ProcessId peer) {
-        Standing now = standing;
+    boolean isEstablishedTo(ProcessId peer) {
+        Established now = established;
         return now != null && now.peer.equals(peer);
     }
 
@@ -202,8 +202,8 @@ final class OutgoingStream {
             return;
         }
         connection = null;
-        Standing former = standing;
-        standing = null;
+        Established former = established;
+        established = null;
         if (former != null) {
             LOG.info("{} stream to {} ended: {}", lane.lane(), former.peer, reason);
             lane.disconnected(former.peer);
@@ -214,8 +214,8 @@ final class OutgoingStream {
     }
 
     private void onFailure(String reason) {
-        if (!closed && !reason.equals(lastComplaint)) {
-            lastComplaint = reason; // logged once, not on every attempt
+        if (!closed && !reason.equals(lastFailure)) {
+            lastFailure = reason; // logged once, not on every attempt
             LOG.info("{} stream to {} is not up: {}", lane.lane(), to, reason);
         }
         retryLater();
@@ -237,7 +237,7 @@ final class OutgoingStream {
     void onTick() {
         OutgoingConnection present = connection;
         if (present != null) {
-            if (present.isStanding()) {
+            if (present.isEstablished()) {
                 failures = 0; // the connection has lasted, so reset the backoff
             }
             present.onTick();

@@ -90,8 +90,8 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      * @param random for jitter; must be thread-safe
      * @param onBug receives a family's exception, on the calling thread; in production {@link
      *     EventLoopShard#haltOnBug}
-     * @param isLaden whether so many writes are pending that the data lane must apply backpressure;
-     *     called frequently, from several threads
+     * @param isOverloaded whether so many writes are pending that the data lane must apply
+     *     backpressure; called frequently, from several threads
      * @param tls empty if the cluster is open
      * @param ucx empty for TCP only; the caller closes it after closing this
      */
@@ -105,7 +105,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             PeerAddresses addresses,
             RandomSource random,
             Consumer<Throwable> onBug,
-            BooleanSupplier isLaden,
+            BooleanSupplier isOverloaded,
             Optional<TransportTls> tls,
             Optional<Ucx> ucx) {
         this(
@@ -116,7 +116,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                         random,
                         onBug,
                         SendQueue.BYTES_MAX,
-                        isLaden,
+                        isOverloaded,
                         tls,
                         ucx),
                 dataLoops,
@@ -201,7 +201,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             throw e;
         }
         parts.all().forEach(TransportLane::start);
-        tellLanes();
+        updateLanes();
     }
 
     private Started parts() {
@@ -257,7 +257,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      */
     public synchronized void peers(Collection<NodeId> nodes) {
         peers = Set.copyOf(nodes);
-        tellLanes();
+        updateLanes();
     }
 
     /**
@@ -266,10 +266,10 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      */
     public synchronized void suspendLiveness(boolean isSuspended) {
         isLivenessSuspended = isSuspended;
-        tellLanes();
+        updateLanes();
     }
 
-    private synchronized void tellLanes() {
+    private synchronized void updateLanes() {
         Started parts = started;
         if (parts != null && !addresses.isEmpty() && !closed) {
             parts.data.forEach(lane -> lane.peers(peers));
@@ -295,7 +295,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             return true;
         }
         OutgoingStream stream = stream(parts, lane, to);
-        if (stream == null || !stream.isStanding()) {
+        if (stream == null || !stream.isEstablished()) {
             return false;
         }
         ByteBuf frame = encode(message);
@@ -320,7 +320,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                     continue;
                 }
                 OutgoingStream stream = stream(parts, lane, node);
-                if (stream != null && stream.isStanding()) {
+                if (stream != null && stream.isEstablished()) {
                     frame = frame == null ? encode(message) : frame;
                     stream.send(frame);
                 }

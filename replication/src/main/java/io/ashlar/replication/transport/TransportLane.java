@@ -111,7 +111,7 @@ final class TransportLane {
     /** Returns the status of the established outgoing streams. Thread-safe. */
     Stream<LinkStatus> links() {
         return outgoing.values().stream()
-                .filter(OutgoingStream::isStanding)
+                .filter(OutgoingStream::isEstablished)
                 .map(stream -> stream.usage().status(stream.to()));
     }
 
@@ -354,18 +354,18 @@ final class TransportLane {
     /** The peer's stream is new, so replies to earlier requests may have been lost. */
     void onAnswersLost(ProcessId peer) {
         OutgoingStream stream = outgoing.get(peer.node());
-        if (stream != null && stream.isStandingTo(peer)) {
+        if (stream != null && stream.isEstablishedTo(peer)) {
             disconnected(peer);
             connected(peer);
         }
     }
 
     void connected(ProcessId peer) {
-        families.tell(family -> family.connected(peer));
+        families.notifyAllFamilies(family -> family.connected(peer));
     }
 
     void disconnected(ProcessId peer) {
-        families.tell(family -> family.disconnected(peer));
+        families.notifyAllFamilies(family -> family.disconnected(peer));
     }
 
     private void tick() {

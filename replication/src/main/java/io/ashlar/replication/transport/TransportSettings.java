@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * @param random for reconnect jitter; must be thread-safe
  * @param onBug receives exceptions from a {@link io.ashlar.replication.MessageFamily}
  * @param queueBytesMax maximum queued bytes per stream
- * @param isLaden whether the data lane must apply backpressure; called frequently, from several
- *     threads
+ * @param isOverloaded whether the data lane must apply backpressure; called frequently, from
+ *     several threads
  * @param tls empty if the cluster is open
  * @param ucx empty if this process uses TCP only
  */
@@ -25,6 +25,6 @@ record TransportSettings(
         RandomSource random,
         Consumer<Throwable> onBug,
         long queueBytesMax,
-        BooleanSupplier isLaden,
+        BooleanSupplier isOverloaded,
         Optional<TransportTls> tls,
         Optional<Ucx> ucx) {}

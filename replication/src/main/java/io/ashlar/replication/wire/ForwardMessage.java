@@ -22,7 +22,7 @@ public sealed interface ForwardMessage extends GroupMessage {
     record PrepareByReference(
             PgId pg,
             long epoch,
-            long leadEpoch,
+            long primaryEpoch,
             long leadFirstSequence,
             long committed,
             LogEntry entry,
@@ -36,7 +36,7 @@ public sealed interface ForwardMessage extends GroupMessage {
             return new PrepareByReference(
                     prepare.pg(),
                     prepare.epoch(),
-                    prepare.leadEpoch(),
+                    prepare.primaryEpoch(),
                     prepare.leadFirstSequence(),
                     prepare.committed(),
                     prepare.entry(),
@@ -58,7 +58,7 @@ public sealed interface ForwardMessage extends GroupMessage {
         public Prepare with(PgRequest.Write write) {
             Blocks blocks = new Blocks(write.data(), write.checksums());
             return new Prepare(
-                    pg, epoch, leadEpoch, leadFirstSequence, committed, entry, blocks, cached);
+                    pg, epoch, primaryEpoch, leadFirstSequence, committed, entry, blocks, cached);
         }
 
         @Override
@@ -69,7 +69,7 @@ public sealed interface ForwardMessage extends GroupMessage {
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch);
+            out.writeLong(epoch).writeLong(primaryEpoch);
             out.writeLong(leadFirstSequence).writeLong(committed);
             Codec.writeEntry(out, entry, cached);
             out.writeLong(incarnation).writeLong(requestId);
@@ -78,14 +78,14 @@ public sealed interface ForwardMessage extends GroupMessage {
         static PrepareByReference decode(ByteBuf in) {
             PgId pg = Codec.readPg(in);
             long epoch = Wire.readLong(in);
-            long leadEpoch = Wire.readLong(in);
+            long primaryEpoch = Wire.readLong(in);
             long leadFirstSequence = Wire.readLong(in);
             long committed = Wire.readLong(in);
             boolean cached = Codec.mayBeCached(in);
             return new PrepareByReference(
                     pg,
                     epoch,
-                    leadEpoch,
+                    primaryEpoch,
                     leadFirstSequence,
                     committed,
                     Codec.readEntry(in, cached),
@@ -96,7 +96,7 @@ public sealed interface ForwardMessage extends GroupMessage {
     }
 
     /** The member no longer has the request that an entry referred to. */
-    record DataMissing(PgId pg, long leadEpoch) implements ForwardMessage {
+    record DataMissing(PgId pg, long primaryEpoch) implements ForwardMessage {
         static final int TYPE = 0x0115;
 
         @Override
@@ -107,7 +107,7 @@ public sealed interface ForwardMessage extends GroupMessage {
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(leadEpoch);
+            out.writeLong(primaryEpoch);
         }
 
         static DataMissing decode(ByteBuf in) {

@@ -31,8 +31,8 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.Fetch,
                 GroupMessage.FetchReply,
                 GroupMessage.Resign,
-                GroupMessage.Borrow,
-                GroupMessage.Lend,
+                GroupMessage.ReadLeaseRequest,
+                GroupMessage.ReadLeaseGrant,
                 GroupMessage.Recall,
                 GroupMessage.Returned,
                 ForwardMessage,
@@ -46,7 +46,7 @@ public sealed interface GroupMessage extends PeerMessage
      * Replicates an entry. The receiver verifies the data's checksums.
      *
      * @param epoch the sender's configuration epoch
-     * @param leadEpoch the epoch in which the sender's term began
+     * @param primaryEpoch the epoch in which the sender's term began
      * @param leadFirstSequence the first sequence number of that term
      * @param committed the commit point
      * @param cached whether the entry may be acknowledged without fsync
@@ -54,7 +54,7 @@ public sealed interface GroupMessage extends PeerMessage
     record Prepare(
             PgId pg,
             long epoch,
-            long leadEpoch,
+            long primaryEpoch,
             long leadFirstSequence,
             long committed,
             LogEntry entry,
@@ -72,7 +72,7 @@ public sealed interface GroupMessage extends PeerMessage
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
             out.writeLong(epoch)
-                    .writeLong(leadEpoch)
+                    .writeLong(primaryEpoch)
                     .writeLong(leadFirstSequence)
                     .writeLong(committed);
             Codec.writeEntry(out, entry, cached);
@@ -87,7 +87,7 @@ public sealed interface GroupMessage extends PeerMessage
         static Prepare decode(ByteBuf in) {
             PgId pg = Codec.readPg(in);
             long epoch = Wire.readLong(in);
-            long leadEpoch = Wire.readLong(in);
+            long primaryEpoch = Wire.readLong(in);
             long leadFirstSequence = Wire.readLong(in);
             long committed = Wire.readLong(in);
             boolean cached = Codec.mayBeCached(in);
@@ -95,7 +95,7 @@ public sealed interface GroupMessage extends PeerMessage
                     new Prepare(
                             pg,
                             epoch,
-                            leadEpoch,
+                            primaryEpoch,
                             leadFirstSequence,
                             committed,
                             Codec.readEntry(in, cached),
@@ -124,7 +124,8 @@ public sealed interface GroupMessage extends PeerMessage
      *     messages were lost
      * @param failed the member cannot store any more, and must be removed
      */
-    record PrepareAck(PgId pg, long epoch, long leadEpoch, long durable, long next, boolean failed)
+    record PrepareAck(
+            PgId pg, long epoch, long primaryEpoch, long durable, long next, boolean failed)
             implements GroupMessage {
         static final int TYPE = 0x0102;
 
@@ -137,7 +138,7 @@ public sealed interface GroupMessage extends PeerMessage
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
             out.writeLong(epoch)
-                    .writeLong(leadEpoch)
+                    .writeLong(primaryEpoch)
                     .writeLong(durable)
                     .writeLong(next)
                     .writeBoolean(failed);
@@ -160,7 +161,8 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the member's process. Another process on the same node ignores the
      *     request, since its log may have a gap
      */
-    record ReconcileRequest(PgId pg, long epoch, long leadEpoch, long incarnation, long committed)
+    record ReconcileRequest(
+            PgId pg, long epoch, long primaryEpoch, long incarnation, long committed)
             implements GroupMessage {
         static final int TYPE = 0x0103;
 
@@ -172,7 +174,10 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(incarnation).writeLong(committed);
+            out.writeLong(epoch)
+                    .writeLong(primaryEpoch)
+                    .writeLong(incarnation)
+                    .writeLong(committed);
         }
 
         static ReconcileRequest decode(ByteBuf in) {
@@ -187,7 +192,7 @@ public sealed interface GroupMessage extends PeerMessage
 
     /** A member's promise, with its entries above the requested commit point. */
     record ReconcileReply(
-            PgId pg, long epoch, long leadEpoch, long lastSequence, List<LogEntry> entries)
+            PgId pg, long epoch, long primaryEpoch, long lastSequence, List<LogEntry> entries)
             implements GroupMessage {
         static final int TYPE = 0x0104;
 
@@ -199,7 +204,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(lastSequence);
+            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(lastSequence);
             Codec.writeEntries(out, entries);
         }
 
@@ -285,7 +290,7 @@ public sealed interface GroupMessage extends PeerMessage
             PgId pg,
             DeviceId device,
             long epoch,
-            long leadEpoch,
+            long primaryEpoch,
             long incarnation,
             long joinId,
             long learnId,
@@ -305,7 +310,7 @@ public sealed interface GroupMessage extends PeerMessage
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
             Wire.writeUuid(out, device.value());
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(incarnation).writeLong(joinId);
+            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(incarnation).writeLong(joinId);
             out.writeLong(learnId).writeBoolean(full);
             out.writeLong(match).writeLong(nextSequence);
             Codec.writeRanges(out, dirty);
@@ -371,7 +376,8 @@ public sealed interface GroupMessage extends PeerMessage
      * @param blocks empty if no member has them intact, in which case the learner marks them as
      *     lost. Zero blocks are not transmitted
      */
-    record Copy(PgId pg, long epoch, long leadEpoch, long learnId, BlockRange range, Blocks blocks)
+    record Copy(
+            PgId pg, long epoch, long primaryEpoch, long learnId, BlockRange range, Blocks blocks)
             implements GroupMessage {
         static final int TYPE = 0x0108;
 
@@ -383,7 +389,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(learnId);
+            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(learnId);
             Codec.writeRange(out, range);
             Codec.writeSparse(out, blocks);
         }
@@ -433,7 +439,7 @@ public sealed interface GroupMessage extends PeerMessage
     record LearnDone(
             PgId pg,
             long epoch,
-            long leadEpoch,
+            long primaryEpoch,
             long learnId,
             long committed,
             List<LogEntry> entries)
@@ -448,7 +454,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(learnId).writeLong(committed);
+            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(learnId).writeLong(committed);
             Codec.writeEntries(out, entries);
         }
 
@@ -506,7 +512,8 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** Announces the commit point, when there is no entry to carry it. */
-    record CommitNote(PgId pg, long epoch, long leadEpoch, long committed) implements GroupMessage {
+    record CommitNote(PgId pg, long epoch, long primaryEpoch, long committed)
+            implements GroupMessage {
         static final int TYPE = 0x010C;
 
         @Override
@@ -517,7 +524,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(epoch).writeLong(leadEpoch).writeLong(committed);
+            out.writeLong(epoch).writeLong(primaryEpoch).writeLong(committed);
         }
 
         static CommitNote decode(ByteBuf in) {
@@ -537,8 +544,8 @@ public sealed interface GroupMessage extends PeerMessage
         /** Primaries number their fetches from 1. */
         private static final long REPAIR_ID = 0;
 
-        public static Fetch repairRequest(PgId pg, long leadEpoch, BlockRange range) {
-            return new Fetch(pg, leadEpoch, REPAIR_ID, range);
+        public static Fetch repairRequest(PgId pg, long primaryEpoch, BlockRange range) {
+            return new Fetch(pg, primaryEpoch, REPAIR_ID, range);
         }
 
         public boolean isRepairRequest() {
@@ -611,11 +618,12 @@ public sealed interface GroupMessage extends PeerMessage
     /**
      * A backup's request for a read lease.
      *
-     * @param leadEpoch the term that it follows
+     * @param primaryEpoch the term that it follows
      * @param sentNanos its clock; the lease starts at this time
      * @param viewIndex the log index of its view
      */
-    record Borrow(PgId pg, long leadEpoch, long sentNanos, long viewIndex) implements GroupMessage {
+    record ReadLeaseRequest(PgId pg, long primaryEpoch, long sentNanos, long viewIndex)
+            implements GroupMessage {
         static final int TYPE = 0x0110;
 
         @Override
@@ -626,11 +634,11 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(leadEpoch).writeLong(sentNanos).writeLong(viewIndex);
+            out.writeLong(primaryEpoch).writeLong(sentNanos).writeLong(viewIndex);
         }
 
-        static Borrow decode(ByteBuf in) {
-            return new Borrow(
+        static ReadLeaseRequest decode(ByteBuf in) {
+            return new ReadLeaseRequest(
                     Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
         }
     }
@@ -641,7 +649,8 @@ public sealed interface GroupMessage extends PeerMessage
      * @param incarnation the requesting process; the grant is not valid for its successor
      * @param sentNanos echoed from the request
      */
-    record Lend(PgId pg, long leadEpoch, long incarnation, long sentNanos) implements GroupMessage {
+    record ReadLeaseGrant(PgId pg, long primaryEpoch, long incarnation, long sentNanos)
+            implements GroupMessage {
         static final int TYPE = 0x0111;
 
         @Override
@@ -652,17 +661,17 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(leadEpoch).writeLong(incarnation).writeLong(sentNanos);
+            out.writeLong(primaryEpoch).writeLong(incarnation).writeLong(sentNanos);
         }
 
-        static Lend decode(ByteBuf in) {
-            return new Lend(
+        static ReadLeaseGrant decode(ByteBuf in) {
+            return new ReadLeaseGrant(
                     Codec.readPg(in), Wire.readLong(in), Wire.readLong(in), Wire.readLong(in));
         }
     }
 
     /** Recalls a read lease. The backup must acknowledge. */
-    record Recall(PgId pg, long leadEpoch, long incarnation, long recallId)
+    record Recall(PgId pg, long primaryEpoch, long incarnation, long recallId)
             implements GroupMessage {
         static final int TYPE = 0x0112;
 
@@ -674,7 +683,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(leadEpoch).writeLong(incarnation).writeLong(recallId);
+            out.writeLong(primaryEpoch).writeLong(incarnation).writeLong(recallId);
         }
 
         static Recall decode(ByteBuf in) {
@@ -684,7 +693,7 @@ public sealed interface GroupMessage extends PeerMessage
     }
 
     /** Confirms that the backup has dropped its read lease. */
-    record Returned(PgId pg, long leadEpoch, long recallId) implements GroupMessage {
+    record Returned(PgId pg, long primaryEpoch, long recallId) implements GroupMessage {
         static final int TYPE = 0x0113;
 
         @Override
@@ -695,7 +704,7 @@ public sealed interface GroupMessage extends PeerMessage
         @Override
         public void encode(ByteBuf out) {
             Codec.writePg(out, pg);
-            out.writeLong(leadEpoch).writeLong(recallId);
+            out.writeLong(primaryEpoch).writeLong(recallId);
         }
 
         static Returned decode(ByteBuf in) {
@@ -721,8 +730,8 @@ public sealed interface GroupMessage extends PeerMessage
             case Fetch.TYPE -> Fetch.decode(in);
             case FetchReply.TYPE -> FetchReply.decode(in);
             case Resign.TYPE -> Resign.decode(in);
-            case Borrow.TYPE -> Borrow.decode(in);
-            case Lend.TYPE -> Lend.decode(in);
+            case ReadLeaseRequest.TYPE -> ReadLeaseRequest.decode(in);
+            case ReadLeaseGrant.TYPE -> ReadLeaseGrant.decode(in);
             case Recall.TYPE -> Recall.decode(in);
             case Returned.TYPE -> Returned.decode(in);
             case ForwardMessage.PrepareByReference.TYPE ->

@@ -18,19 +18,23 @@ public sealed interface LeaseMessage extends PeerMessage {
      * A heartbeat, which requests a reply.
      *
      * @param sentNanos the sender's clock, in nanoseconds
-     * @param deaf whether the sender is isolated, and so must not count as live
+     * @param isolated whether the sender is isolated, and so must not count as live
      * @param leaving whether the sender is shutting down, and must get no new roles
      * @param wantsOut whether it has handed over its primary roles and should be removed from its
      *     groups, which would otherwise stall when it exits
-     * @param unheard the nodes from which the sender receives nothing
+     * @param unreachable the nodes from which the sender receives nothing
      */
-    record Beacon(
-            long sentNanos, boolean deaf, boolean leaving, boolean wantsOut, List<NodeId> unheard)
+    record Heartbeat(
+            long sentNanos,
+            boolean isolated,
+            boolean leaving,
+            boolean wantsOut,
+            List<NodeId> unreachable)
             implements LeaseMessage {
         static final int TYPE = 0x0201;
 
-        public Beacon {
-            unheard = List.copyOf(unheard);
+        public Heartbeat {
+            unreachable = List.copyOf(unreachable);
         }
 
         @Override
@@ -41,11 +45,11 @@ public sealed interface LeaseMessage extends PeerMessage {
         @Override
         public void encode(ByteBuf out) {
             out.writeLong(sentNanos)
-                    .writeBoolean(deaf)
+                    .writeBoolean(isolated)
                     .writeBoolean(leaving)
                     .writeBoolean(wantsOut)
-                    .writeInt(unheard.size());
-            unheard.forEach(node -> out.writeShort(node.value()));
+                    .writeInt(unreachable.size());
+            unreachable.forEach(node -> out.writeShort(node.value()));
         }
     }
 
@@ -60,7 +64,7 @@ public sealed interface LeaseMessage extends PeerMessage {
      * @param freePercent the free space of the sender's fullest device; 0 if and only if a device
      *     is not writable
      */
-    record BeaconAnswer(long incarnation, long sentNanos, long configIndex, int freePercent)
+    record HeartbeatReply(long incarnation, long sentNanos, long configIndex, int freePercent)
             implements LeaseMessage {
         static final int TYPE = 0x0202;
 
@@ -94,15 +98,15 @@ public sealed interface LeaseMessage extends PeerMessage {
 
     static LeaseMessage decode(int type, ByteBuf in) {
         return switch (type) {
-            case Beacon.TYPE ->
-                    new Beacon(
+            case Heartbeat.TYPE ->
+                    new Heartbeat(
                             Wire.readLong(in),
                             Wire.readBoolean(in),
                             Wire.readBoolean(in),
                             Wire.readBoolean(in),
                             readNodes(in));
-            case BeaconAnswer.TYPE ->
-                    new BeaconAnswer(
+            case HeartbeatReply.TYPE ->
+                    new HeartbeatReply(
                             Wire.readLong(in),
                             Wire.readLong(in),
                             Wire.readLong(in),

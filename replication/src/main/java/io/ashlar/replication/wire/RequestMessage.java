@@ -27,9 +27,9 @@ public sealed interface RequestMessage extends PeerMessage {
      *
      * @param requestId unique within the sending process
      * @param attempt how many times the owner has sent it
-     * @param leadEpoch the term that it is addressed to; a primary of another term rejects it
+     * @param primaryEpoch the term that it is addressed to; a primary of another term rejects it
      */
-    record GroupRequest(long requestId, int attempt, long leadEpoch, PgRequest request)
+    record GroupRequest(long requestId, int attempt, long primaryEpoch, PgRequest request)
             implements RequestMessage {
         static final int TYPE = 0x0301;
 
@@ -40,7 +40,7 @@ public sealed interface RequestMessage extends PeerMessage {
 
         @Override
         public void encode(ByteBuf out) {
-            out.writeLong(requestId).writeInt(attempt).writeLong(leadEpoch);
+            out.writeLong(requestId).writeInt(attempt).writeLong(primaryEpoch);
             Codec.writePg(out, request.pg());
             out.writeLong(request.accessEpoch());
             switch (request) {
@@ -114,7 +114,7 @@ public sealed interface RequestMessage extends PeerMessage {
         static GroupRequest decode(ByteBuf in) {
             long requestId = Wire.readLong(in);
             int attempt = Wire.readInt(in);
-            long leadEpoch = Wire.readLong(in);
+            long primaryEpoch = Wire.readLong(in);
             PgId pg = Codec.readPg(in);
             long accessEpoch = Wire.readLong(in);
             int kind = Wire.readByte(in);
@@ -168,7 +168,7 @@ public sealed interface RequestMessage extends PeerMessage {
                         case FORCE -> new PgRequest.Force(pg, readVolume(in), accessEpoch);
                         default -> throw new WireFormatException("no request of kind " + kind);
                     };
-            return new GroupRequest(requestId, attempt, leadEpoch, request);
+            return new GroupRequest(requestId, attempt, primaryEpoch, request);
         }
 
         private static VolumeId readVolume(ByteBuf in) {
@@ -250,9 +250,9 @@ public sealed interface RequestMessage extends PeerMessage {
                     out.writeByte(DONE);
                     writeData(out, done.data(), done.checksums());
                 }
-                case PgReply.Installed(var primary, long leadEpoch) -> {
+                case PgReply.Installed(var primary, long primaryEpoch) -> {
                     out.writeByte(INSTALLED).writeShort(primary.node().value());
-                    out.writeLong(primary.incarnation()).writeLong(leadEpoch);
+                    out.writeLong(primary.incarnation()).writeLong(primaryEpoch);
                 }
                 case PgReply.Fenced fenced -> out.writeByte(FENCED).writeLong(fenced.accessEpoch());
                 case PgReply.Busy busy -> {

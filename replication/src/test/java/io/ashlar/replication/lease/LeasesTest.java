@@ -6,8 +6,8 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationSettings;
-import io.ashlar.replication.wire.LeaseMessage.Beacon;
-import io.ashlar.replication.wire.LeaseMessage.BeaconAnswer;
+import io.ashlar.replication.wire.LeaseMessage.Heartbeat;
+import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class LeasesTest {
     void countsFromWhenTheBeaconWasSent() {
         long sent = now;
         now += SETTINGS.leaseNanos() - 1;
-        leases.onAnswer(other, new BeaconAnswer(4, sent, 5, 50));
+        leases.onAnswer(other, new HeartbeatReply(4, sent, 5, 50));
         assertThat(leases.holds(other, 5)).isTrue();
         now += 1;
         assertThat(leases.holds(other, 5)).isFalse();
@@ -35,7 +35,7 @@ class LeasesTest {
      */
     @Test
     void countsOnlyOnceTheViewHasReachedTheAnswersIndex() {
-        leases.onAnswer(other, new BeaconAnswer(4, now, 6, 50));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 6, 50));
         assertThat(leases.holds(other, 5)).isFalse();
         assertThat(leases.holds(other, 6)).isTrue();
     }
@@ -43,7 +43,7 @@ class LeasesTest {
     /** What another incarnation of the node answers says nothing about the member. */
     @Test
     void anotherIncarnationDoesNotCount() {
-        leases.onAnswer(new ProcessId(other.node(), 8), new BeaconAnswer(4, now, 1, 50));
+        leases.onAnswer(new ProcessId(other.node(), 8), new HeartbeatReply(4, now, 1, 50));
         assertThat(leases.holds(other, 5)).isFalse();
     }
 
@@ -54,7 +54,7 @@ class LeasesTest {
     @Test
     void anAnswerToAFormerProcessDoesNotCount() {
         long clockOfBefore = now + 1_000 * SETTINGS.leaseNanos();
-        leases.onAnswer(other, new BeaconAnswer(3, clockOfBefore, 5, 50));
+        leases.onAnswer(other, new HeartbeatReply(3, clockOfBefore, 5, 50));
         assertThat(leases.holds(other, 5)).isFalse();
     }
 
@@ -64,40 +64,48 @@ class LeasesTest {
      */
     @Test
     void petitionsOnlyAfterTheGraceAndThenStaysSilent() {
-        assertThat(leases.onBeacon(other, new Beacon(1, false, false, false, List.of()), 5, 50))
+        assertThat(
+                        leases.onHeartbeat(
+                                other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
                 .isPresent();
         now += SETTINGS.graceNanos();
-        assertThat(leases.beginPetition(other, 0)).isFalse();
+        assertThat(leases.beginTakeover(other, 0)).isFalse();
         now += 1;
-        assertThat(leases.beginPetition(other, 0)).isTrue();
-        assertThat(leases.onBeacon(other, new Beacon(2, false, false, false, List.of()), 5, 50))
+        assertThat(leases.beginTakeover(other, 0)).isTrue();
+        assertThat(
+                        leases.onHeartbeat(
+                                other, new Heartbeat(2, false, false, false, List.of()), 5, 50))
                 .isEmpty();
-        leases.petitionDecided(other);
-        assertThat(leases.onBeacon(other, new Beacon(3, false, false, false, List.of()), 5, 50))
+        leases.takeoverDecided(other);
+        assertThat(
+                        leases.onHeartbeat(
+                                other, new Heartbeat(3, false, false, false, List.of()), 5, 50))
                 .isPresent();
     }
 
     /** A primary that was never heard has the grace from its configuration on. */
     @Test
     void graceRunsFromTheConfigurationForWhoWasNeverHeard() {
-        assertThat(leases.beginPetition(other, now)).isFalse();
+        assertThat(leases.beginTakeover(other, now)).isFalse();
         now += SETTINGS.graceNanos() + 1;
-        assertThat(leases.beginPetition(other, now - SETTINGS.graceNanos() - 1)).isTrue();
+        assertThat(leases.beginTakeover(other, now - SETTINGS.graceNanos() - 1)).isTrue();
     }
 
     /** One that dies right after it was given the lead is not waited for any longer than others. */
     @Test
     void aNewConfigurationGivesNoNewGraceToWhoIsSilent() {
-        assertThat(leases.onBeacon(other, new Beacon(1, false, false, false, List.of()), 5, 50))
+        assertThat(
+                        leases.onHeartbeat(
+                                other, new Heartbeat(1, false, false, false, List.of()), 5, 50))
                 .isPresent();
         now += SETTINGS.graceNanos() + 1;
-        assertThat(leases.beginPetition(other, now)).isTrue();
+        assertThat(leases.beginTakeover(other, now)).isTrue();
     }
 
     /** Who lends the right to read must hold its lease for longer than the loan lasts. */
     @Test
     void aLeaseIsHeldForAsLongAsItsAnswerIsFresh() {
-        leases.onAnswer(other, new BeaconAnswer(4, now, 5, 50));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.holds(other, 5, SETTINGS.leaseNanos() - 1)).isTrue();
         assertThat(leases.holds(other, 5, SETTINGS.leaseNanos())).isFalse();
         now += 1;
@@ -109,14 +117,14 @@ class LeasesTest {
     void whoHasNotAnsweredOrWasNotAnsweredLatelyIsNotFresh() {
         List<ProcessId> others = List.of(other);
         assertThat(leases.areFresh(others, 5)).isFalse();
-        leases.onAnswer(other, new BeaconAnswer(4, now, 5, 50));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.areFresh(others, 5)).isFalse();
-        leases.onBeacon(other, new Beacon(1, false, false, false, List.of()), 5, 50);
+        leases.onHeartbeat(other, new Heartbeat(1, false, false, false, List.of()), 5, 50);
         assertThat(leases.areFresh(others, 5)).isTrue();
         assertThat(leases.areFresh(others, 4)).isFalse();
         now += SETTINGS.leaseNanos() / 2 + 1;
         assertThat(leases.areFresh(others, 5)).isFalse();
-        leases.onAnswer(other, new BeaconAnswer(4, now, 5, 50));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 5, 50));
         assertThat(leases.areFresh(others, 5)).isTrue();
         now += SETTINGS.graceNanos() / 2 - SETTINGS.leaseNanos() / 2;
         assertThat(leases.areFresh(others, 5)).isFalse();
@@ -127,13 +135,13 @@ class LeasesTest {
     void theFullestDeviceCounts() {
         ProcessId third = new ProcessId(new NodeId(3), 1);
         assertThat(leases.freePercent()).isEqualTo(100);
-        leases.onAnswer(other, new BeaconAnswer(4, now, 5, 40));
-        leases.onAnswer(third, new BeaconAnswer(4, now, 5, 0));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
+        leases.onAnswer(third, new HeartbeatReply(4, now, 5, 0));
         assertThat(leases.freePercent()).isZero();
         assertThat(leases.isWritable(other)).isTrue();
         assertThat(leases.isWritable(third)).isFalse();
         now += 2 * SETTINGS.graceNanos();
-        leases.onAnswer(other, new BeaconAnswer(4, now, 5, 40));
+        leases.onAnswer(other, new HeartbeatReply(4, now, 5, 40));
         assertThat(leases.freePercent()).isEqualTo(40);
     }
 }

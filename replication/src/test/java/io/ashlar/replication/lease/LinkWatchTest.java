@@ -31,13 +31,13 @@ class LinkWatchTest {
     }
 
     private void run(long seconds) {
-        for (long end = now + seconds * SECOND; now < end; now += SETTINGS.beaconNanos()) {
+        for (long end = now + seconds * SECOND; now < end; now += SETTINGS.heartbeatNanos()) {
             for (NodeId from : NODES) {
                 if (!down.contains(from)) {
-                    List<NodeId> unheard = watches.get(from).look(NODES);
+                    List<NodeId> unheard = watches.get(from).update(NODES);
                     for (NodeId to : NODES) {
                         if (!to.equals(from) && !cuts.contains(new Link(from, to))) {
-                            watches.get(to).onBeacon(from, unheard);
+                            watches.get(to).onHeartbeat(from, unheard);
                         }
                     }
                 }
@@ -56,14 +56,14 @@ class LinkWatchTest {
     private List<Integer> givingWay(int by) {
         Links links = watches.get(new NodeId(by)).links();
         List<Integer> giving = new ArrayList<>();
-        NODES.stream().filter(links::givesWay).forEach(node -> giving.add(node.value()));
+        NODES.stream().filter(links::yields).forEach(node -> giving.add(node.value()));
         return giving;
     }
 
     /** Protects the one decision: everybody comes to it, with the direction. */
     @Test
     void allSeeWhichLinkIsBroken() {
-        assertThat(watches.get(new NodeId(1)).links().areWhole()).isTrue();
+        assertThat(watches.get(new NodeId(1)).links().areIntact()).isTrue();
         cuts.add(link(1, 2));
         run(3);
         for (int node = 2; node <= 4; node++) {
@@ -78,11 +78,11 @@ class LinkWatchTest {
         down.add(new NodeId(2));
         for (int i = 0; i < 5; i++) {
             run(1);
-            assertThat(watches.get(new NodeId(1)).links().areWhole()).isTrue();
+            assertThat(watches.get(new NodeId(1)).links().areIntact()).isTrue();
         }
         down.clear();
         run(5);
-        assertThat(watches.get(new NodeId(1)).links().areWhole()).isTrue();
+        assertThat(watches.get(new NodeId(1)).links().areIntact()).isTrue();
     }
 
     /** Protects the others where one node's cable is bad: it gives way, not they. */
@@ -125,6 +125,6 @@ class LinkWatchTest {
     void timeInWhichAProcessStandsStillDoesNotCount() {
         now += 20 * SECOND;
         run(1);
-        assertThat(watches.get(new NodeId(1)).links().areWhole()).isTrue();
+        assertThat(watches.get(new NodeId(1)).links().areIntact()).isTrue();
     }
 }

@@ -32,7 +32,7 @@ class FrameDecoderPropertyTest {
         }
 
         @Override
-        boolean isStanding() {
+        boolean isEstablished() {
             return true;
         }
 

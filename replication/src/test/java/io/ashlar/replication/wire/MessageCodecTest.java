@@ -81,8 +81,8 @@ class MessageCodecTest {
                 new GroupMessage.Copy(PG, 5, 4, 3, RANGE, none),
                 new GroupMessage.Copy(PG, 5, 4, 3, new BlockRange(CHUNK, 64, 17), sparse()),
                 new GroupMessage.Resign(PG, 5),
-                new GroupMessage.Borrow(PG, 4, -77, 1_000),
-                new GroupMessage.Lend(PG, 4, 0x1234567890L, -77),
+                new GroupMessage.ReadLeaseRequest(PG, 4, -77, 1_000),
+                new GroupMessage.ReadLeaseGrant(PG, 4, 0x1234567890L, -77),
                 new GroupMessage.Recall(PG, 4, 0x1234567890L, 2),
                 new GroupMessage.Returned(PG, 4, 2),
                 new ScrubMessage.ListChunks(PG, 5, 8, Optional.of(CHUNK)),
@@ -101,9 +101,9 @@ class MessageCodecTest {
                 new GroupMessage.CommitNote(PG, 5, 4, 99),
                 new GroupMessage.Fetch(PG, 5, 12, RANGE),
                 new GroupMessage.FetchReply(PG, 5, 12, blocks()),
-                new LeaseMessage.Beacon(
+                new LeaseMessage.Heartbeat(
                         123_456_789L, true, false, true, List.of(new NodeId(2), new NodeId(7))),
-                new LeaseMessage.BeaconAnswer(31, 123_456_789L, 44, 73),
+                new LeaseMessage.HeartbeatReply(31, 123_456_789L, 44, 73),
                 new RequestMessage.GroupRequest(
                         1,
                         2,

@@ -374,7 +374,8 @@ public final class SimulatedHost implements HostPath.Listener {
                 }
             }
             case IoResult.Miscompared _ -> miscompared(op);
-            case IoResult.Kept kept -> throw new AssertionError(op + " was answered " + kept);
+            case IoResult.CopyPointTaken kept ->
+                    throw new AssertionError(op + " was answered " + kept);
             case IoResult.Failed(IoError error) -> {
                 switch (error) {
                     case FENCED, UNREACHABLE, OVERLOADED, ABORTED -> {
@@ -397,9 +398,9 @@ public final class SimulatedHost implements HostPath.Listener {
                             INVALID_RELEASE,
                             INVALID_RESERVATION,
                             NOT_RESERVED,
-                            NO_REGISTRATION_ROOM,
-                            NO_COPY_ROOM,
-                            COPY_POINT_OVER,
+                            TOO_MANY_REGISTRATIONS,
+                            TOO_MANY_COPY_POINTS,
+                            COPY_POINT_EXPIRED,
                             INTERNAL ->
                             throw new Violation("answer", op + " got " + error);
                 }

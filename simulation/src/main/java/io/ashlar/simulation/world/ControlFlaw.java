@@ -280,7 +280,7 @@ public enum ControlFlaw {
         return new PgConfig(
                 group.id(),
                 group.epoch(),
-                group.leadEpoch(),
+                group.primaryEpoch(),
                 group.primary(),
                 members,
                 group.preferred(),

@@ -15,7 +15,7 @@ final class NewerFormats {
     static final String GROUP_PREFIX = "next-";
 
     /** On a node's standard error, once it has received the new message. */
-    static final String RECEIVED = "received a beacon of the next wire version";
+    static final String RECEIVED = "received a heartbeat of the next wire version";
 
     /** A text that occurs once in a source, and what replaces it; "@" stands for the text. */
     record Edit(String text, String replacement) {}
@@ -77,7 +77,7 @@ final class NewerFormats {
     private static final Source COMMAND_CODEC =
             new Source(
                     "metadata",
-                    "wire/CommandCodec",
+                    "wire/frozen/CommandCodec",
                     new Edit(
                             "writeByte(CREATE_HOST_GROUP)",
                             "writeByte(%s ? 250 : CREATE_HOST_GROUP)".formatted(IS_NEW_GROUP)),
@@ -95,27 +95,27 @@ final class NewerFormats {
                             "readSessions(body)",
                             "readSessions(version == VERSION ? body.skipBytes(8) : body)"));
 
-    /** Leases depend on beacons, so no I/O succeeds unless the new ones arrive. */
+    /** Leases depend on heartbeats, so no I/O succeeds unless the new ones arrive. */
     private static final Source MESSAGE =
             new Source(
                     "replication",
                     "ReplicationNode",
                     new Edit(
-                            "send(Lane.LIVENESS, node, beacon)",
-                            "send(Lane.LIVENESS, node, environment.metadata().state().versions().formats() == %s ? new NextBeacon(beacon) : beacon)"
+                            "send(Lane.LIVENESS, node, heartbeat)",
+                            "send(Lane.LIVENESS, node, environment.metadata().state().versions().formats() == %s ? new NextHeartbeat(heartbeat) : heartbeat)"
                                     .formatted(NEXT)),
                     new Edit("return LeaseMessage.LAST_TYPE", "@ + 1"),
                     new Edit(
                             "return LeaseMessage.decode(type, body);",
-                            "if (type == lastType()) return NextBeacon.decode(body); @"),
+                            "if (type == lastType()) return NextHeartbeat.decode(body); @"),
                     new Edit(
                             "private final class LeaseFamily",
                             """
-                            private record NextBeacon(LeaseMessage.Beacon beacon) implements PeerMessage {
+                            private record NextHeartbeat(LeaseMessage.Heartbeat heartbeat) implements PeerMessage {
                                 static boolean isReported;
                                 public int type() { return LeaseMessage.LAST_TYPE + 1; }
                                 public int wireVersion() { return %s.wire(); }
-                                public void encode(ByteBuf out) { beacon.encode(out.writeShort(beacon.type())); }
+                                public void encode(ByteBuf out) { heartbeat.encode(out.writeShort(heartbeat.type())); }
                                 static PeerMessage decode(ByteBuf in) {
                                     if (!isReported) System.err.println("%s");
                                     isReported = true;

@@ -24,7 +24,7 @@ import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.Reset;
 import io.ashlar.volume.VolumeTotals;
-import io.ashlar.volume.owner.Holds;
+import io.ashlar.volume.owner.ReservationChecks;
 import io.ashlar.volume.wire.ToOwner;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,7 +41,7 @@ final class AssociationPort implements Association {
     private static final int CONNECTION_BITS = 20;
 
     /** The retry delay for a rejected settle request. No command waits for it. */
-    private static final long SETTLE_AGAIN_NANOS = 1_000_000_000L;
+    private static final long SETTLE_RETRY_NANOS = 1_000_000_000L;
 
     /** No command has this number. */
     static final long NO_COMMAND = 0;
@@ -92,14 +92,14 @@ final class AssociationPort implements Association {
     }
 
     /** Runs a request on the ingress of a volume. */
-    void ofOne(VolumeId volume, BiConsumer<Ingress, AssociationState> request) {
+    void onIngressOf(VolumeId volume, BiConsumer<Ingress, AssociationState> request) {
         Ingress ingress = ingresses.of(volume);
         ingress.context().shard().execute(() -> request.accept(ingress, state(ingress)));
     }
 
     /** A request to each ingress, which runs {@code done} on completion. */
     interface Request {
-        void ask(Ingress ingress, AssociationState association, Runnable done);
+        void run(Ingress ingress, AssociationState association, Runnable done);
     }
 
     /**
@@ -107,7 +107,7 @@ final class AssociationPort implements Association {
      *
      * @param done runs on this shard when all have completed it
      */
-    void ofAll(Request request, Runnable done) {
+    void onAllIngresses(Request request, Runnable done) {
         int[] open = {states.size()};
         Runnable answered =
                 () ->
@@ -117,7 +117,7 @@ final class AssociationPort implements Association {
                             }
                         });
         for (Ingress ingress : ingresses.all()) {
-            ingress.context().shard().execute(() -> request.ask(ingress, state(ingress), answered));
+            ingress.context().shard().execute(() -> request.run(ingress, state(ingress), answered));
         }
     }
 
@@ -151,7 +151,7 @@ final class AssociationPort implements Association {
         boolean isRead = command.request instanceof IoRequest.Read;
         if (result instanceof IoResult.Done
                 && (isRead || command.request instanceof IoRequest.Write)) {
-            long nanos = context.clock().nanos() - command.cameNanos;
+            long nanos = context.clock().nanos() - command.receivedNanos;
             context.counters().stages.add(command.volume(), isRead, Span.INGRESS, nanos);
         }
         pending.remove(command.number);
@@ -183,7 +183,7 @@ final class AssociationPort implements Association {
     }
 
     private void settleLater(IoRequest.Settle settle) {
-        shard.schedule(SETTLE_AGAIN_NANOS, () -> settle(settle));
+        shard.schedule(SETTLE_RETRY_NANOS, () -> settle(settle));
     }
 
     void onConnectionClosed(ConnectionPort connection) {
@@ -232,14 +232,15 @@ final class AssociationPort implements Association {
                             pendingCommand.answer(new IoResult.Failed(IoError.ABORTED));
                             done.run();
                         });
-        ofOne(pendingCommand.volume(), (ingress, _) -> ingress.abort(pendingCommand, settled));
+        onIngressOf(
+                pendingCommand.volume(), (ingress, _) -> ingress.abort(pendingCommand, settled));
     }
 
     @Override
     public void abortUnsubmitted(VolumeId volume, Runnable done) {
         assert shard.isCurrent();
         comparisons.onAborted();
-        ofOne(
+        onIngressOf(
                 volume,
                 (ingress, state) ->
                         ingress.abortUnsubmitted(state, volume, () -> shard.execute(done)));
@@ -258,7 +259,7 @@ final class AssociationPort implements Association {
     private void end(VolumeId volume, ToOwner.Scope scope, Runnable done) {
         assert shard.isCurrent();
         comparisons.onAborted();
-        ofOne(
+        onIngressOf(
                 volume,
                 (ingress, state) ->
                         ingress.endAll(state, volume, scope, () -> shard.execute(done)));
@@ -269,14 +270,14 @@ final class AssociationPort implements Association {
         assert shard.isCurrent();
         comparisons.onAborted();
         List<VolumeId> all = List.copyOf(volumes);
-        ofAll((ingress, state, reset) -> ingress.resetNexus(state, all, reset), done);
+        onAllIngresses((ingress, state, reset) -> ingress.resetNexus(state, all, reset), done);
     }
 
     @Override
     public boolean isPermitted(VolumeId volume, AccessKind kind) {
         ControlState view = context.metadata().state();
         VolumeRecord record = view.volumes().get(volume);
-        return record == null || Holds.permit(view, record, nexus(), legacy(), kind);
+        return record == null || ReservationChecks.permit(view, record, nexus(), legacy(), kind);
     }
 
     @Override
@@ -301,7 +302,7 @@ final class AssociationPort implements Association {
     @Override
     public void totals(VolumeId volume, Consumer<VolumeTotals> done) {
         assert shard.isCurrent();
-        ofOne(
+        onIngressOf(
                 volume,
                 (ingress, _) ->
                         ingress.count(volume, sum -> shard.execute(() -> done.accept(sum))));
@@ -310,7 +311,7 @@ final class AssociationPort implements Association {
     @Override
     public void move(VolumeId volume, NodeId target, Consumer<MoveResult> done) {
         assert shard.isCurrent();
-        ofOne(
+        onIngressOf(
                 volume,
                 (ingress, _) ->
                         ingress.move(
@@ -349,6 +350,6 @@ final class AssociationPort implements Association {
         isClosed = true;
         connections.forEach(ConnectionPort::end);
         connections.clear();
-        ofAll(Ingress::close, done);
+        onAllIngresses(Ingress::close, done);
     }
 }

@@ -36,7 +36,7 @@ final class AssociationState {
     }
 
     /** Sends an event to the front end, unless the association is closing. */
-    void tell(AssociationEvent event) {
+    void deliver(AssociationEvent event) {
         if (!isClosing) {
             shard.execute(() -> listener.accept(event));
         }

@@ -73,7 +73,7 @@ final class Commands {
     private final CopyReads copyReads;
 
     /** Runs a task once this node's hosts have received all events issued so far. */
-    private final Consumer<Runnable> whenTold;
+    private final Consumer<Runnable> afterEventsDelivered;
 
     private final SortedMap<Long, SentPart> sent = new TreeMap<>();
 
@@ -89,8 +89,8 @@ final class Commands {
             CopyPoints copyPoints,
             CopyReads copyReads,
             NodeLoad load,
-            Consumer<Runnable> whenTold) {
-        this.whenTold = whenTold;
+            Consumer<Runnable> afterEventsDelivered) {
+        this.afterEventsDelivered = afterEventsDelivered;
         this.copyPoints = copyPoints;
         this.copyReads = copyReads;
         this.context = context;
@@ -195,8 +195,8 @@ final class Commands {
             return;
         }
         boolean isDone = command.error == null && (plan == null || !plan.hasNext());
-        if (isDone && !command.isForced && mustForce(command)) {
-            command.isForced = true;
+        if (isDone && !command.isFlushSent && needsFlush(command)) {
+            command.isFlushSent = true;
             send(command, command.partCount++, new Action.Flush(), command.stamp);
             if (command.inFlight > 0) {
                 return;
@@ -209,7 +209,7 @@ final class Commands {
     }
 
     /** Whether the command is a FUA write that still needs a flush. */
-    private boolean mustForce(PendingCommand command) {
+    private boolean needsFlush(PendingCommand command) {
         VolumeRecord volume = context.metadata().state().volumes().get(command.volume());
         return command.request instanceof IoRequest.Write write
                 && write.forceUnitAccess()
@@ -413,7 +413,7 @@ final class Commands {
 
     private void settleDeposed(ControlState view) {
         long now = context.clock().nanos();
-        long patience = context.settings().moves().holdMax().toNanos();
+        long timeoutNanos = context.settings().moves().holdMax().toNanos();
         settle(part -> {
             VolumeRecord volume = view.volumes().get(part.command.volume());
             if (volume == null) {
@@ -428,7 +428,7 @@ final class Commands {
             if (isMoved && part.movedNanos == 0) {
                 part.movedNanos = now;
             }
-            boolean isAnswering = isMoved && now - part.movedNanos < patience;
+            boolean isAnswering = isMoved && now - part.movedNanos < timeoutNanos;
             return !volume.owner().equals(part.owner) && !isAnswering;
         });
     }
@@ -443,7 +443,7 @@ final class Commands {
             }
         }
         byVolume.forEach((volume, parts) ->
-                controls.ask(
+                controls.request(
                         volume,
                         ToOwner.Scope.SETTLE,
                         "",
@@ -468,14 +468,14 @@ final class Commands {
             return;
         }
         if (command.error == null && command.request instanceof IoRequest.TakeCopyPoint take) {
-            onLooked(command, take);
+            onCopyPointLookup(command, take);
             return;
         }
         if (command.error == null
                 && command.request instanceof IoRequest.ChangeReservations
-                && !command.isTold) {
-            command.isTold = true;
-            whenTold.accept(() -> {
+                && !command.areHostsNotified) {
+            command.areHostsNotified = true;
+            afterEventsDelivered.accept(() -> {
                 if (!command.isEnding) {
                     conclude(command);
                 }
@@ -495,7 +495,7 @@ final class Commands {
     }
 
     /** Handles the owner's reply on whether an existing copy point can be reused. */
-    private void onLooked(PendingCommand command, IoRequest.TakeCopyPoint take) {
+    private void onCopyPointLookup(PendingCommand command, IoRequest.TakeCopyPoint take) {
         Payload found = command.results.firstEntry().getValue().data();
         if (found.length() == 0) {
             freeze(command, take);
@@ -507,8 +507,8 @@ final class Commands {
                 number,
                 context.shard(),
                 point -> {
-                    if (point.isPresent() && !point.get().isOver()) {
-                        onTaken(command, new IoResult.Kept(point.get()));
+                    if (point.isPresent() && !point.get().isExpired()) {
+                        onTaken(command, new IoResult.CopyPointTaken(point.get()));
                     } else {
                         freeze(command, take);
                     }
@@ -517,10 +517,10 @@ final class Commands {
 
     private void freeze(PendingCommand command, IoRequest.TakeCopyPoint take) {
         copyPoints.freeze(
-                take.volume(), () -> lookAgain(command), result -> onTaken(command, result));
+                take.volume(), () -> retryLookup(command), result -> onTaken(command, result));
     }
 
-    private void lookAgain(PendingCommand command) {
+    private void retryLookup(PendingCommand command) {
         VolumeRecord volume = context.metadata().state().volumes().get(command.volume());
         if (command.isEnding || command.isConcluded) {
             return;
@@ -572,8 +572,8 @@ final class Commands {
             if (!isDue || !held.remove(command)) {
                 continue;
             }
-            if (volume != null && isServed && isRepeatable(command, view, volume)) {
-                repeat(command, volume);
+            if (volume != null && isServed && isRetryable(command, view, volume)) {
+                retry(command, volume);
             } else {
                 forget(command);
                 command.association().shard.execute(() -> command.connection.port.refuse(command));
@@ -581,10 +581,10 @@ final class Commands {
         }
     }
 
-    private static boolean isRepeatable(
+    private static boolean isRetryable(
             PendingCommand command, ControlState view, VolumeRecord volume) {
         return command.request instanceof IoRequest.Read
-                && !command.isRepeated
+                && !command.isRetried
                 && Visibility.isVisible(view, command.association().id.host(), volume);
     }
 
@@ -593,8 +593,8 @@ final class Commands {
      * abandoned it. Boot firmware that reads over a different path than the last one treats BUSY as
      * a disk failure.
      */
-    private void repeat(PendingCommand command, VolumeRecord volume) {
-        command.isRepeated = true;
+    private void retry(PendingCommand command, VolumeRecord volume) {
+        command.isRetried = true;
         command.isConcluded = false;
         command.error = null;
         command.partCount = 0;

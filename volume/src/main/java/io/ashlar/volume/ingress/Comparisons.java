@@ -91,7 +91,7 @@ final class Comparisons {
                 }
             }
             case IoResult.Failed _ -> failures++;
-            case IoResult.Miscompared _, IoResult.Kept _ -> {}
+            case IoResult.Miscompared _, IoResult.CopyPointTaken _ -> {}
         }
     }
 
@@ -120,7 +120,7 @@ final class Comparisons {
     boolean isUnsettled(IoRequest.Settle settle, IoResult result) {
         boolean isOver =
                 switch (result) {
-                    case IoResult.Done _, IoResult.Miscompared _, IoResult.Kept _ -> true;
+                    case IoResult.Done _, IoResult.Miscompared _, IoResult.CopyPointTaken _ -> true;
                     case IoResult.Failed(var error) ->
                             error == IoError.NO_SUCH_VOLUME || error == IoError.OUT_OF_RANGE;
                 };

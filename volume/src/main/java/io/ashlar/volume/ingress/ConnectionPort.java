@@ -173,7 +173,7 @@ final class ConnectionPort implements HostConnection {
     private void close(Runnable decided) {
         end();
         association.onConnectionClosed(this);
-        association.ofAll(
+        association.onAllIngresses(
                 (ingress, _, done) -> ingress.closeConnection(state(ingress), done), decided);
     }
 
@@ -200,7 +200,7 @@ final class ConnectionPort implements HostConnection {
             case ConnectionProof.OutOfBand outOfBand -> {
                 if (!isClosed) {
                     onPause();
-                    outOfBand.look().run();
+                    outOfBand.readNow().run();
                 }
                 // After the socket read: any bytes that it found were sent before the rejection.
                 if (command.writeRange != null && !command.answersPings) {

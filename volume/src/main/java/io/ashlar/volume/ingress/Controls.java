@@ -25,7 +25,7 @@ final class Controls {
     private static final Logger LOG = LoggerFactory.getLogger(Controls.class);
 
     /** Hosts expect an abort to complete within this time. */
-    private static final long LATE_NANOS = 1_000_000_000L;
+    private static final long SLOW_NANOS = 1_000_000_000L;
 
     private static final class Call {
         final ToOwner.Control message;
@@ -54,7 +54,7 @@ final class Controls {
      * @param done runs when a serving owner has confirmed, or the volume was deleted; never from
      *     inside this call
      */
-    void ask(
+    void request(
             VolumeId volume,
             ToOwner.Scope scope,
             String host,
@@ -62,7 +62,7 @@ final class Controls {
             long subject,
             Runnable done) {
         long id = context.numbers().next();
-        ask(new ToOwner.Control(id, volume, scope, host, association, subject), done);
+        request(new ToOwner.Control(id, volume, scope, host, association, subject), done);
     }
 
     /** See {@link io.ashlar.volume.HostFencing#fenceUnmapped}. */
@@ -77,7 +77,7 @@ final class Controls {
                                         done.accept(false);
                                     }
                                 });
-        ask(
+        request(
                 ToOwner.Control.unmapFence(id, volume),
                 () -> {
                     timer.cancel();
@@ -85,7 +85,7 @@ final class Controls {
                 });
     }
 
-    private void ask(ToOwner.Control message, Runnable done) {
+    private void request(ToOwner.Control message, Runnable done) {
         Call call = new Call(message, done, context.clock().nanos());
         calls.put(message.id(), call);
         if (context.metadata().state().volumes().containsKey(message.volume())) {
@@ -139,7 +139,7 @@ final class Controls {
             if (message.scope().isPromise()
                     && !message.isUnmapFence()
                     && !call.isExplained
-                    && now - call.nanos >= LATE_NANOS) {
+                    && now - call.nanos >= SLOW_NANOS) {
                 call.isExplained = true;
                 ProcessId asked = call.sentTo;
                 LOG.warn(

@@ -127,12 +127,12 @@ final class CopyPoints {
         return switch (outcome) {
             case Outcome.Applied applied ->
                     inView(metadata.state(), volume, applied.value())
-                            .<IoResult>map(IoResult.Kept::new)
-                            .orElse(new IoResult.Failed(IoError.COPY_POINT_OVER));
+                            .<IoResult>map(IoResult.CopyPointTaken::new)
+                            .orElse(new IoResult.Failed(IoError.COPY_POINT_EXPIRED));
             case Outcome.Rejected(_, var reason, _) ->
                     new IoResult.Failed(
                             switch (reason) {
-                                case INVALID -> IoError.NO_COPY_ROOM;
+                                case INVALID -> IoError.TOO_MANY_COPY_POINTS;
                                 case NOT_FOUND -> IoError.NO_SUCH_VOLUME;
                                 default -> IoError.FENCED;
                             });

@@ -95,7 +95,7 @@ final class CopyReads {
                 case PgReply.Unrecovered _ -> fail(IoError.UNRECOVERED_READ);
                 case PgReply.Refused(String reason) -> {
                     LOG.info("{}: {}", piece.request.chunk(), reason);
-                    fail(IoError.COPY_POINT_OVER);
+                    fail(IoError.COPY_POINT_EXPIRED);
                 }
                 case PgReply.Fenced _,
                         PgReply.Installed _,
@@ -150,7 +150,7 @@ final class CopyReads {
         Pool pool = source == null ? null : view.pools().get(source.pool());
         Reading reading = new Reading(copy, isWanted, done, failed);
         if (source == null || pool == null) {
-            reading.fail(IoError.COPY_POINT_OVER);
+            reading.fail(IoError.COPY_POINT_EXPIRED);
             return;
         }
         List<Piece> pieces = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.function.LongPredicate;
 final class EndedSessions {
     private final IngressContext context;
     private final LongPredicate isAlive;
-    private final SortedSet<VolumeId> asked = new TreeSet<>();
+    private final SortedSet<VolumeId> releasing = new TreeSet<>();
 
     /**
      * @param isAlive whether the association with that number is still open
@@ -27,14 +27,14 @@ final class EndedSessions {
         this.isAlive = isAlive;
     }
 
-    void look() {
+    void releaseReservations() {
         for (VolumeRecord volume : context.metadata().state().volumes().values()) {
             LegacyReservation held = volume.reservations().legacy();
             if (held != null
                     && context.share().has(volume.id())
                     && held.ingress().equals(context.post().self())
                     && !isAlive.test(held.association())
-                    && asked.add(volume.id())) {
+                    && releasing.add(volume.id())) {
                 context.metadata()
                         .submit(
                                 new Command.ChangeReservations(
@@ -42,7 +42,7 @@ final class EndedSessions {
                                         volume.accessEpoch(),
                                         new ReservationChange.LegacyEnd(held)),
                                 context.shard(),
-                                _ -> asked.remove(volume.id()));
+                                _ -> releasing.remove(volume.id()));
             }
         }
     }

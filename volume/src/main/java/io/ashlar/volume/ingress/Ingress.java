@@ -52,7 +52,7 @@ public final class Ingress {
     private final LayerChanges layerChanges;
     private final CopyPoints copyPoints;
     private final PoolMover poolMover;
-    private final Counts counts;
+    private final TotalsQueries counts;
     private final SortedMap<Long, AssociationState> associations = new TreeMap<>();
     private final SortedMap<AssociationId, AssociationState> byId = new TreeMap<>();
     private final EndedSessions endedSessions;
@@ -105,9 +105,9 @@ public final class Ingress {
                         copyPoints,
                         new CopyReads(context, groups),
                         load,
-                        this::whenTold);
+                        this::afterEventsDelivered);
         this.moves = new MoveRequests(context, servings);
-        this.counts = new Counts(context);
+        this.counts = new TotalsQueries(context);
         this.endedSessions = new EndedSessions(context, associations::containsKey);
         this.pausedNanos = clock.nanos();
     }
@@ -136,7 +136,7 @@ public final class Ingress {
             return;
         }
         if (context.share().isFirst()) {
-            former.tell(new AssociationEvent.MustClose("replaced by a new login"));
+            former.deliver(new AssociationEvent.MustClose("replaced by a new login"));
         }
         close(former, done);
     }
@@ -156,7 +156,7 @@ public final class Ingress {
         }
         // Even if it was rejected here, the host may have sent it on another path before.
         command.isEnding = true;
-        askToAbort(
+        requestAbort(
                 command.association(),
                 command.volume(),
                 command.writeRange,
@@ -172,10 +172,11 @@ public final class Ingress {
      * paths.
      */
     void abortUnsubmitted(AssociationState association, VolumeId volume, Runnable done) {
-        askToAbort(association, volume, WriteRange.whole(volume), AssociationPort.NO_COMMAND, done);
+        requestAbort(
+                association, volume, WriteRange.whole(volume), AssociationPort.NO_COMMAND, done);
     }
 
-    private void askToAbort(
+    private void requestAbort(
             AssociationState association,
             VolumeId volume,
             @Nullable WriteRange range,
@@ -234,7 +235,7 @@ public final class Ingress {
         associations.remove(association.number);
         commands.gate().onClosed(association);
         byId.remove(association.id, association);
-        endedSessions.look();
+        endedSessions.releaseReservations();
         association.closeWaiters.forEach(Runnable::run);
         association.closeWaiters.clear();
     }
@@ -245,14 +246,14 @@ public final class Ingress {
      */
     private void endAll(
             AssociationState association,
-            Predicate<PendingCommand> isMeant,
+            Predicate<PendingCommand> filter,
             SortedSet<VolumeId> volumes,
             ToOwner.Scope scope,
             long subject,
             Runnable done) {
         List<PendingCommand> ending = new ArrayList<>();
         for (PendingCommand command : association.commands.values()) {
-            if (isMeant.test(command)) {
+            if (filter.test(command)) {
                 command.isEnding = true;
                 ending.add(command);
                 volumes.add(command.volume());
@@ -289,7 +290,7 @@ public final class Ingress {
             AssociationState association,
             long subject,
             Runnable done) {
-        controls.ask(volume, scope, association.id.host(), association.number, subject, done);
+        controls.request(volume, scope, association.id.host(), association.number, subject, done);
     }
 
     /** The host has completed a round trip. */
@@ -337,7 +338,7 @@ public final class Ingress {
     }
 
     void count(VolumeId volume, Consumer<VolumeTotals> done) {
-        counts.ask(volume, done);
+        counts.collect(volume, done);
     }
 
     // ---- from owners
@@ -374,7 +375,7 @@ public final class Ingress {
                 servings.onServing(serving.volume(), from, serving.accessEpoch(), serving.tick());
                 commands.releaseHeld();
                 controls.resend();
-                moves.look();
+                moves.completeServed();
             }
             case ToIngress.VolumeReset reset -> onReset(from, reset);
             case ToIngress.RepliesLost() -> {
@@ -422,7 +423,8 @@ public final class Ingress {
                 }
             }
         }
-        ToOwner told = new ToOwner.ResetTold(reset.volume(), reset.accessEpoch(), reset.number());
+        ToOwner told =
+                new ToOwner.ResetConfirmed(reset.volume(), reset.accessEpoch(), reset.number());
         if (concerned.isEmpty()) {
             context.post().send(from.node(), told);
             return;
@@ -464,18 +466,18 @@ public final class Ingress {
         resets.onView(view);
         commands.onView(view);
         controls.resend();
-        moves.look();
-        poolMover.look(view);
+        moves.completeServed();
+        poolMover.advance(view);
     }
 
     public void onTimer() {
         controls.onTimer();
         commands.onTimer();
-        poolMover.look(context.metadata().state());
+        poolMover.advance(context.metadata().state());
         long now = context.clock().nanos();
         if (now - pausedNanos >= context.settings().ticketInterval().toNanos() / 2) {
             pausedNanos = now;
-            endedSessions.look();
+            endedSessions.releaseReservations();
             if (context.share().isFirst()) {
                 for (AssociationState association : associations.values()) {
                     association.shard.execute(association.port::onPause);
@@ -488,7 +490,7 @@ public final class Ingress {
      * Runs a task once every association's shard has delivered its queued events. A host that gets
      * a response afterwards may immediately check the result through another session.
      */
-    private void whenTold(Runnable then) {
+    private void afterEventsDelivered(Runnable then) {
         int[] open = {associations.size() + 1};
         Runnable told =
                 () -> {
@@ -505,14 +507,14 @@ public final class Ingress {
     /** Calls the visitor for each open association. */
     public void forEachAssociation(AssociationVisitor visitor) {
         for (AssociationState association : List.copyOf(associations.values())) {
-            visitor.visit(association.id, association::tell);
+            visitor.visit(association.id, association::deliver);
         }
     }
 
     public interface AssociationVisitor {
         /**
-         * @param tell delivers an event to the association, on its shard
+         * @param events delivers an event to the association, on its shard
          */
-        void visit(AssociationId id, Consumer<AssociationEvent> tell);
+        void visit(AssociationId id, Consumer<AssociationEvent> events);
     }
 }

@@ -50,6 +50,6 @@ public final class Ingresses {
             Shard shard,
             Consumer<Association> done) {
         AssociationPort port = new AssociationPort(this, id, ++associationCount, listener, shard);
-        port.ofAll(Ingress::enter, () -> done.accept(port));
+        port.onAllIngresses(Ingress::enter, () -> done.accept(port));
     }
 }

@@ -53,7 +53,7 @@ final class LayerChanges {
     private final IngressContext context;
 
     /** Changes that are waiting for their owners, by attempt id. */
-    private final SortedMap<Long, Change> asking = new TreeMap<>();
+    private final SortedMap<Long, Change> awaitingOwners = new TreeMap<>();
 
     private int count;
 
@@ -97,7 +97,7 @@ final class LayerChanges {
         change.attempt = context.numbers().next();
         change.attemptNanos = context.clock().nanos();
         change.held.clear();
-        asking.put(change.attempt, change);
+        awaitingOwners.put(change.attempt, change);
         ControlState view = context.metadata().state();
         for (VolumeId id : change.volumes) {
             VolumeRecord volume = view.volumes().get(id);
@@ -116,21 +116,21 @@ final class LayerChanges {
             send(change, volume, false);
         }
         long attempt = change.attempt;
-        long patience =
+        long timeoutNanos =
                 context.settings().moves().offerMax().toNanos()
                         + context.settings().moves().drainMax().toNanos();
         context.shard()
                 .schedule(
-                        patience,
+                        timeoutNanos,
                         () -> {
-                            if (asking.containsKey(attempt)) {
+                            if (awaitingOwners.containsKey(attempt)) {
                                 retry(change);
                             }
                         });
     }
 
     void onAnswer(ProcessId from, ToIngress.BarrierAnswer answer) {
-        Change change = asking.get(answer.id());
+        Change change = awaitingOwners.get(answer.id());
         if (change == null || answer.incarnation() != context.post().self().incarnation()) {
             return;
         }
@@ -151,7 +151,7 @@ final class LayerChanges {
     }
 
     private void submit(Change change) {
-        asking.remove(change.attempt);
+        awaitingOwners.remove(change.attempt);
         context.metadata()
                 .submit(
                         change.command.apply(
@@ -191,7 +191,7 @@ final class LayerChanges {
 
     /** Releases the barriers of an attempt that was abandoned or rejected. */
     private void release(Change change) {
-        asking.remove(change.attempt);
+        awaitingOwners.remove(change.attempt);
         for (VolumeId id : change.volumes) {
             VolumeRecord volume = context.metadata().state().volumes().get(id);
             if (volume != null) {

@@ -58,10 +58,10 @@ final class MoveRequests {
                 .schedule(
                         context.settings().moves().requestMax().toNanos(),
                         () -> onTimeout(request));
-        ask(request);
+        send(request);
     }
 
-    private void ask(Request request) {
+    private void send(Request request) {
         if (!requests.containsKey(request.id)) {
             return;
         }
@@ -76,12 +76,12 @@ final class MoveRequests {
                                 volume.owner().node(),
                                 new ToOwner.Move(request.id, request.volume, request.target));
         if (!isSent) {
-            askLater(request);
+            sendLater(request);
         }
     }
 
-    private void askLater(Request request) {
-        context.shard().schedule(context.settings().busyRetry().toNanos(), () -> ask(request));
+    private void sendLater(Request request) {
+        context.shard().schedule(context.settings().busyRetry().toNanos(), () -> send(request));
     }
 
     void onAnswer(ProcessId from, ToIngress.MoveAnswer answer) {
@@ -92,17 +92,17 @@ final class MoveRequests {
         MoveResult result = answer.result();
         switch (result.code()) {
             // The addressee does not own the volume yet, or no longer.
-            case NOT_SERVING -> askLater(request);
+            case NOT_SERVING -> sendLater(request);
             case MOVED -> {
                 request.servingFrom = result.accessEpoch();
-                look();
+                completeServed();
             }
             default -> finish(request, result);
         }
     }
 
     /** Completes the requests whose new owner is serving. */
-    void look() {
+    void completeServed() {
         if (requests.isEmpty()) {
             return;
         }

@@ -95,8 +95,8 @@ final class PartPlan {
         int[] sums = new int[Action.pieces(offset, length)];
         int at = 0;
         for (int i = 0; i < sums.length; i++) {
-            int room = Sizes.BLOCK_BYTES - (int) ((offset + at) % Sizes.BLOCK_BYTES);
-            int bytes = Math.min(room, length - at);
+            int remaining = Sizes.BLOCK_BYTES - (int) ((offset + at) % Sizes.BLOCK_BYTES);
+            int bytes = Math.min(remaining, length - at);
             sums[i] = crc.applyAsInt(at, bytes);
             at += bytes;
         }

@@ -34,7 +34,7 @@ final class PendingCommand {
     /** Whether the host was answering pings when the command arrived. */
     final boolean answersPings;
 
-    final long cameNanos;
+    final long receivedNanos;
 
     private final Consumer<IoResult> done;
 
@@ -47,7 +47,7 @@ final class PendingCommand {
     boolean isForwarded;
 
     /** Whether this read is being retried. */
-    boolean isRepeated;
+    boolean isRetried;
 
     @Nullable PartPlan plan;
     int partCount;
@@ -58,12 +58,12 @@ final class PendingCommand {
     boolean isConcluded;
 
     /** Whether the final flush of a FUA write has been sent. */
-    boolean isForced;
+    boolean isFlushSent;
 
     /**
      * Whether this node's other hosts have been, or are being, notified of its reservation change.
      */
-    boolean isTold;
+    boolean areHostsNotified;
 
     /** Whether it is being aborted. No more parts are sent, and a control request completes it. */
     boolean isEnding;
@@ -85,7 +85,7 @@ final class PendingCommand {
             Comparisons.@Nullable Comparison comparison,
             long stamp,
             boolean answersPings,
-            long cameNanos,
+            long receivedNanos,
             Consumer<IoResult> done) {
         this.connection = connection;
         this.number = number;
@@ -95,7 +95,7 @@ final class PendingCommand {
         this.stamp = stamp;
         this.writeRange = WriteRange.of(request);
         this.answersPings = answersPings;
-        this.cameNanos = cameNanos;
+        this.receivedNanos = receivedNanos;
         this.done = done;
     }
 

@@ -50,7 +50,7 @@ final class PoolMover {
 
         int layers;
         long notBeforeNanos;
-        boolean isAsking;
+        boolean isFreezing;
     }
 
     private final IngressContext context;
@@ -65,8 +65,8 @@ final class PoolMover {
     }
 
     /** Advances all moves. Called for each view, and periodically. */
-    void look(ControlState view) {
-        if (PoolMoves.underWay(view).isEmpty()) {
+    void advance(ControlState view) {
+        if (PoolMoves.inProgress(view).isEmpty()) {
             jobs.clear();
             return;
         }
@@ -79,7 +79,7 @@ final class PoolMover {
                 Progress progress = jobs.computeIfAbsent(job.id(), _ -> new Progress());
                 note(progress, move, now);
                 if (move.copying() == 0
-                        && !progress.isAsking
+                        && !progress.isFreezing
                         && now - progress.notBeforeNanos >= 0
                         && context.metadata().isLeader()) {
                     freeze(job.id(), move.volume(), progress);
@@ -112,12 +112,12 @@ final class PoolMover {
                         && (progress.tookNanos <= LAST_NANOS_MAX
                                 || progress.layers % LAYERS_PER_TRY == 0);
         CopyPointKey key = copyPoints.newKey(volume);
-        progress.isAsking = true;
+        progress.isFreezing = true;
         changes.change(
                 List.of(volume),
                 held -> new Command.FreezeForMove(job, held.getOrDefault(volume, 0L), key, isLast),
                 outcome -> {
-                    progress.isAsking = false;
+                    progress.isFreezing = false;
                     if (!(outcome instanceof Outcome.Applied)) {
                         LOG.info("{}: job {} will be retried: {}", volume, job, outcome);
                         progress.notBeforeNanos = context.clock().nanos() + RETRY_NANOS;

@@ -12,23 +12,23 @@ import java.util.TreeMap;
  */
 final class ResetNotices {
     /** The newest notice for each volume. */
-    private final SortedMap<VolumeId, ToIngress.VolumeReset> told = new TreeMap<>();
+    private final SortedMap<VolumeId, ToIngress.VolumeReset> delivered = new TreeMap<>();
 
     /** Records a notice, and returns whether it is new. */
     boolean isNew(ToIngress.VolumeReset reset) {
-        ToIngress.VolumeReset newest = told.get(reset.volume());
+        ToIngress.VolumeReset newest = delivered.get(reset.volume());
         boolean isNew =
                 newest == null
                         || reset.accessEpoch() > newest.accessEpoch()
                         || (reset.accessEpoch() == newest.accessEpoch()
                                 && reset.number() > newest.number());
         if (isNew) {
-            told.put(reset.volume(), reset);
+            delivered.put(reset.volume(), reset);
         }
         return isNew;
     }
 
     void onView(ControlState view) {
-        told.keySet().retainAll(view.volumes().keySet());
+        delivered.keySet().retainAll(view.volumes().keySet());
     }
 }

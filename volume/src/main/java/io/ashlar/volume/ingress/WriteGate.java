@@ -225,6 +225,6 @@ final class WriteGate {
     }
 
     private long waitedNanos(HeldWrite write) {
-        return context.clock().nanos() - write.command.cameNanos;
+        return context.clock().nanos() - write.command.receivedNanos;
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Admission {
     /** The volume's side of admission. */
-    interface Door {
+    interface Gate {
         /** Whether anything may be admitted now. */
         boolean isOpen();
 
@@ -52,12 +52,12 @@ final class Admission {
         void onFlush(OwnedPart part);
     }
 
-    private final Door door;
+    private final Gate gate;
     private final VolumeFence fence;
     private final OwnerContext context;
 
-    Admission(Door door, VolumeFence fence, OwnerContext context) {
-        this.door = door;
+    Admission(Gate gate, VolumeFence fence, OwnerContext context) {
+        this.gate = gate;
         this.fence = fence;
         this.context = context;
     }
@@ -92,13 +92,13 @@ final class Admission {
 
     /** Admits or rejects the first parts of one host's connections, as far as possible. */
     void advance(HostFence host) {
-        boolean isMoving = door.isOpen();
+        boolean isMoving = gate.isOpen();
         while (isMoving) {
             isMoving = false;
             for (Map.Entry<HostFence.LaneKey, HostFence.Lane> entry :
                     List.copyOf(host.lanes.entrySet())) {
                 HostFence.Lane lane = entry.getValue();
-                while (door.isOpen()
+                while (gate.isOpen()
                         && !lane.waiting.isEmpty()
                         && advance(host, lane, lane.waiting.getFirst())) {
                     isMoving = true;
@@ -111,7 +111,7 @@ final class Admission {
     }
 
     private boolean advance(HostFence host, HostFence.Lane lane, OwnedPart part) {
-        MappingCheck.Verdict mapping = door.mapping(part);
+        MappingCheck.Verdict mapping = gate.mapping(part);
         if (mapping == MappingCheck.Verdict.PENDING && !fence.isTooOld(part)) {
             return false;
         }
@@ -119,15 +119,15 @@ final class Admission {
             lane.waiting.removeFirst();
             lane.isDraining = false;
             if (mapping == MappingCheck.Verdict.UNMAPPED) {
-                door.onForbidden(part, IoError.NO_SUCH_VOLUME);
+                gate.onForbidden(part, IoError.NO_SUCH_VOLUME);
             } else {
-                door.onRefused(part, Refusal.AGE);
+                gate.onRefused(part, Refusal.AGE);
             }
             return true;
         }
         if (part.message.action() instanceof Action.Flush) {
             lane.waiting.removeFirst();
-            door.onFlush(part);
+            gate.onFlush(part);
             return true;
         }
         HostFence.Verdict verdict = fence.verdict(part, lane.provenTick);
@@ -137,14 +137,14 @@ final class Admission {
                 if (!host.hasTurn(part.from, context.clock().nanos())) {
                     yield false;
                 }
-                if (!door.isInside(part)) {
+                if (!gate.isInside(part)) {
                     lane.waiting.removeFirst();
                     lane.isDraining = false;
-                    door.onBeyond(part);
+                    gate.onBeyond(part);
                     yield true;
                 }
-                IoError obstacle = door.obstacle(part);
-                if (obstacle == null && !door.pass(host, lane, part)) {
+                IoError obstacle = gate.obstacle(part);
+                if (obstacle == null && !gate.pass(host, lane, part)) {
                     yield false;
                 }
                 lane.waiting.removeFirst();
@@ -152,14 +152,14 @@ final class Admission {
                     admit(host, lane, part);
                 } else {
                     lane.isDraining = false;
-                    door.onForbidden(part, obstacle);
+                    gate.onForbidden(part, obstacle);
                 }
                 yield true;
             }
             case REFUSE -> {
                 lane.waiting.removeFirst();
                 lane.isDraining = false;
-                door.onRefused(part, isTooOld ? Refusal.AGE : Refusal.TICKET);
+                gate.onRefused(part, isTooOld ? Refusal.AGE : Refusal.TICKET);
                 yield true;
             }
             case PING -> {
@@ -187,12 +187,12 @@ final class Admission {
             context.certificates()
                     .add(
                             host.certificate(
-                                    door.record(), part.from, mark, lane, context.clock().nanos()));
+                                    gate.record(), part.from, mark, lane, context.clock().nanos()));
         }
         host.lastIngress = part.from;
         lane.isDraining = false;
         context.counters().admitted.increment();
-        door.onAdmitted(part);
+        gate.onAdmitted(part);
     }
 
     private void ping(HostFence.Lane lane, OwnedPart part) {

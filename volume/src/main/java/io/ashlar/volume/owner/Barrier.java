@@ -39,7 +39,7 @@ final class Barrier {
     private static final int DOUBLINGS_MAX = 4;
 
     /** The requester of the layer change. */
-    interface Asker {
+    interface Requester {
         /** Returns how many of the volume's in-flight parts belong to the requester. */
         int ownParts();
 
@@ -61,19 +61,19 @@ final class Barrier {
 
     private final OwnedVolume volume;
     private final OwnerContext context;
-    private final Asker asker;
+    private final Requester requester;
     private Phase phase = Phase.DRAINING;
 
     /** Whether the layers have changed since the barrier started. */
     private boolean hasOtherLayers;
 
     private Shard.@Nullable Cancellable timer;
-    private @Nullable LogForce force;
+    private @Nullable GroupFsync fsync;
 
-    Barrier(OwnedVolume volume, OwnerContext context, Asker asker) {
+    Barrier(OwnedVolume volume, OwnerContext context, Requester requester) {
         this.volume = volume;
         this.context = context;
-        this.asker = asker;
+        this.requester = requester;
     }
 
     void start() {
@@ -87,17 +87,19 @@ final class Barrier {
     }
 
     boolean isOf(ProcessId from, ToOwner.Barrier message) {
-        return asker instanceof BarrierRequest request && request.isOf(from, message.id());
+        return requester instanceof BarrierRequest request && request.isOf(from, message.id());
     }
 
     /** Called when an admitted part completes. */
     void onDecided() {
-        if (phase != Phase.DRAINING || force != null || volume.undecided() != asker.ownParts()) {
+        if (phase != Phase.DRAINING
+                || fsync != null
+                || volume.undecided() != requester.ownParts()) {
             return;
         }
-        if (LogForce.isNeeded(volume.record()) && context.rules().has(Rule.BARRIER_FORCES)) {
-            force = volume.force(this::onHeld);
-            force.start();
+        if (GroupFsync.isNeeded(volume.record()) && context.rules().has(Rule.BARRIER_FORCES)) {
+            fsync = volume.fsync(this::onHeld);
+            fsync.start();
         } else {
             onHeld();
         }
@@ -105,17 +107,17 @@ final class Barrier {
 
     private void onNotDrained() {
         end();
-        asker.onProblem("its hosts' commands are still in flight");
+        requester.onProblem("its hosts' commands are still in flight");
     }
 
     private void onHeld() {
         phase = Phase.HELD;
-        after(context.settings().moves().holdMax(), this::giveUp);
-        asker.onHeld(volume.accessEpoch);
+        after(context.settings().moves().holdMax(), this::onTimeout);
+        requester.onHeld(volume.accessEpoch);
     }
 
     /** The outcome of the change is unknown, and hosts cannot wait any longer. */
-    private void giveUp() {
+    private void onTimeout() {
         LOG.warn("{}: timed out waiting for the layer change", volume.id);
         if (context.rules().has(Rule.BARRIER_OUTCOME)) {
             volume.endHold();
@@ -129,13 +131,13 @@ final class Barrier {
      * Handles a new view. If its layers differ, the change was applied, and writes go to the new
      * layer from now on.
      */
-    void onView(boolean showsOthers) {
-        if (showsOthers && isMoving()) {
-            after(patience(), this::giveUp);
+    void onView(boolean hasLayerChange) {
+        if (hasLayerChange && isMoving()) {
+            after(lastLayerTimeout(), this::onTimeout);
         }
-        hasOtherLayers |= showsOthers;
+        hasOtherLayers |= hasLayerChange;
         if (hasOtherLayers && !isMoving()) {
-            asker.onChanged();
+            requester.onChanged();
             end();
         }
     }
@@ -144,7 +146,7 @@ final class Barrier {
      * Returns the timeout for the last layer of a pool move. It grows with each attempt, or a move
      * would never finish on a busy machine. Hosts get BUSY meanwhile, and retry.
      */
-    private Duration patience() {
+    private Duration lastLayerTimeout() {
         long tries = PoolMoves.layers(context.metadata().state(), volume.id) / LAYERS_PER_DOUBLING;
         return context.settings()
                 .moves()
@@ -173,14 +175,14 @@ final class Barrier {
     void onDeposed() {
         phase = Phase.OVER;
         cancelTimer();
-        cancelForce();
+        cancelFsync();
     }
 
     private void end() {
         if (phase != Phase.OVER) {
             phase = Phase.OVER;
             cancelTimer();
-            cancelForce();
+            cancelFsync();
             volume.endBarrier();
         }
     }
@@ -190,9 +192,9 @@ final class Barrier {
         timer = context.shard().schedule(delay.toNanos(), task);
     }
 
-    private void cancelForce() {
-        if (force != null) {
-            force.cancel();
+    private void cancelFsync() {
+        if (fsync != null) {
+            fsync.cancel();
         }
     }
 

@@ -11,7 +11,7 @@ import io.ashlar.volume.wire.ToIngress;
  * @param number its id for this request
  */
 record BarrierRequest(OwnerContext context, VolumeId volume, ProcessId from, long number)
-        implements Barrier.Asker {
+        implements Barrier.Requester {
     boolean isOf(ProcessId process, long id) {
         return from.equals(process) && number == id;
     }

@@ -79,10 +79,10 @@ final class EpochInstall {
         }
         inFlight.remove(group);
         switch (reply) {
-            case PgReply.Installed(var primary, long leadEpoch) -> {
+            case PgReply.Installed(var primary, long primaryEpoch) -> {
                 confirmations.add(
                         new FenceCertificate.Confirmation(
-                                group, primary, leadEpoch, context.clock().nanos()));
+                                group, primary, primaryEpoch, context.clock().nanos()));
                 if (confirmations.size() == pool.pgCount()) {
                     isOver = true;
                     onInstalled.run();

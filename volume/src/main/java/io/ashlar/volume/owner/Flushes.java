@@ -17,28 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class Flushes {
     private final PartIssuer issuer;
     private final BiConsumer<OwnedPart, ToIngress> answer;
-    private final BiFunction<VolumeRecord, Runnable, LogForce> forces;
-    private final Runnable onForced;
+    private final BiFunction<VolumeRecord, Runnable, GroupFsync> fsyncs;
+    private final Runnable onFsynced;
     private final List<OwnedPart> waiting = new ArrayList<>();
 
     /** The flushes that the running fsync covers: those that were ready when it started. */
-    private List<OwnedPart> forcing = List.of();
+    private List<OwnedPart> fsyncing = List.of();
 
-    private @Nullable LogForce force;
+    private @Nullable GroupFsync fsync;
 
     /**
-     * @param forces creates an fsync of the volume's groups, with a completion callback
-     * @param onForced called after an fsync has completed flushes
+     * @param fsyncs creates an fsync of the volume's groups, with a completion callback
+     * @param onFsynced called after an fsync has completed flushes
      */
     Flushes(
             PartIssuer issuer,
             BiConsumer<OwnedPart, ToIngress> answer,
-            BiFunction<VolumeRecord, Runnable, LogForce> forces,
-            Runnable onForced) {
+            BiFunction<VolumeRecord, Runnable, GroupFsync> fsyncs,
+            Runnable onFsynced) {
         this.issuer = issuer;
         this.answer = answer;
-        this.forces = forces;
-        this.onForced = onForced;
+        this.fsyncs = fsyncs;
+        this.onFsynced = onFsynced;
     }
 
     void add(OwnedPart flush) {
@@ -52,25 +52,25 @@ final class Flushes {
 
     /** Completes the flushes that are ready. Called when a part completes. */
     void answerReady() {
-        if (waiting.isEmpty() || force != null) {
+        if (waiting.isEmpty() || fsync != null) {
             return;
         }
         List<OwnedPart> ready = waiting.stream().filter(this::isReady).toList();
-        if (!LogForce.isNeeded(issuer.record())) {
+        if (!GroupFsync.isNeeded(issuer.record())) {
             ready.forEach(this::answer);
         } else if (!ready.isEmpty()) {
-            forcing = ready;
-            force = forces.apply(issuer.record(), this::onForced);
-            force.start();
+            fsyncing = ready;
+            fsync = fsyncs.apply(issuer.record(), this::onFsynced);
+            fsync.start();
         }
     }
 
-    private void onForced() {
-        force = null;
-        forcing.forEach(this::answer);
-        forcing = List.of();
+    private void onFsynced() {
+        fsync = null;
+        fsyncing.forEach(this::answer);
+        fsyncing = List.of();
         answerReady();
-        onForced.run();
+        onFsynced.run();
     }
 
     private void answer(OwnedPart flush) {
@@ -104,8 +104,8 @@ final class Flushes {
     Collection<OwnedPart> takeAll() {
         List<OwnedPart> taken = List.copyOf(waiting);
         waiting.clear();
-        if (force != null) {
-            force.cancel();
+        if (fsync != null) {
+            fsync.cancel();
         }
         return taken;
     }

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The command is conditional on the access epoch and the current layer, and after an unknown
  * outcome the owner raises the epoch before admitting anything else.
  */
-final class Format implements Barrier.Asker {
+final class Format implements Barrier.Requester {
     private static final Logger LOG = LoggerFactory.getLogger(Format.class);
 
     private final OwnedVolume volume;

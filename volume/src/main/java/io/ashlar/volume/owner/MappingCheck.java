@@ -48,7 +48,7 @@ final class MappingCheck {
         this.currentAsOfNanos = context.clock().nanos();
     }
 
-    /** According to this node's view, which may lag. {@link Entrance#obstacle} checks imports. */
+    /** According to this node's view, which may lag. {@link PartIntake#obstacle} checks imports. */
     boolean isMapped(String host) {
         ControlState view = context.metadata().state();
         if (view.index() != cachedIndex) {

@@ -55,7 +55,7 @@ final class MoveOut {
     private long heldNanos;
     private int drained;
     private Phase phase = Phase.OFFERED;
-    private boolean isGivingUp;
+    private boolean isAborting;
     private Shard.@Nullable Cancellable timer;
 
     /**
@@ -171,13 +171,13 @@ final class MoveOut {
                             volume.id,
                             applied);
             case Outcome.Rejected(_, _, String message) -> {
-                if (!isGivingUp) {
+                if (!isAborting) {
                     fail(Code.REJECTED, message); // final: the command was not applied
                 }
             }
             case Outcome.Unknown(String message) -> {
                 LOG.warn("whether {} has moved is unknown: {}", volume.id, message);
-                giveUp();
+                abort();
             }
         }
     }
@@ -185,18 +185,18 @@ final class MoveOut {
     /** Commands cannot be held any longer, and the move's outcome is unknown. */
     private void onHoldOver() {
         volume.endHold();
-        giveUp();
+        abort();
     }
 
-    private void giveUp() {
-        if (isGivingUp || phase == Phase.OVER) {
+    private void abort() {
+        if (isAborting || phase == Phase.OVER) {
             return;
         }
         if (!context.rules().has(Rule.MOVE_OUTCOME)) {
             fail(Code.GIVEN_UP, "");
             return;
         }
-        isGivingUp = true;
+        isAborting = true;
         LOG.warn("aborting the move of {} to {}", volume.id, target);
         Retake.begin(volume, context, () -> phase == Phase.OVER);
     }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *      +---------- a higher epoch is seen ---+-------> DEPOSED <-----+--------------------+
  * </pre>
  *
- * A part passes through {@link Entrance}, {@link Admission}, {@link PartIssuer}, {@link
+ * A part passes through {@link PartIntake}, {@link Admission}, {@link PartIssuer}, {@link
  * #onDecided}, {@link Answers}. See {@link OwnerControls} for aborts and closes, {@link MoveOut}
  * for moves, and {@link Barrier} for layer changes, which hold commands as a move does.
  */
@@ -65,15 +65,15 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     private final PartIssuer issuer;
     private final Answers answers;
-    private final Entrance entrance;
+    private final PartIntake entrance;
     private final Admission admission;
     private final Flushes flushes;
     private final OwnerControls controls;
     private final UnmapFences unmaps;
-    private final ResetNews resets;
+    private final ResetPropagation resets;
     private final ReservationChanges changes;
     private final TrafficWatch traffic;
-    private final KeptContents kept;
+    private final CopyPointReuse copyPointReuse;
     private @Nullable MoveOut move;
     private @Nullable Barrier barrier;
 
@@ -101,13 +101,23 @@ final class OwnedVolume implements PartIssuer.Decisions {
                 new Flushes(
                         issuer,
                         answers::answer,
-                        (newest, done) -> new LogForce(newest, pool, context, done, this::onFenced),
+                        (newest, done) ->
+                                new GroupFsync(newest, pool, context, done, this::onFenced),
                         this::onFlushed);
-        this.resets = new ResetNews(id, accessEpoch, context);
+        this.resets = new ResetPropagation(id, accessEpoch, context);
         this.traffic = new TrafficWatch(context.settings().moves(), context.post().self().node());
-        this.kept = new KeptContents(record.chunkBytes());
+        this.copyPointReuse = new CopyPointReuse(record.chunkBytes());
         this.entrance =
-                new Entrance(this, context, fence, issuer, flushes, answers, resets, traffic, kept);
+                new PartIntake(
+                        this,
+                        context,
+                        fence,
+                        issuer,
+                        flushes,
+                        answers,
+                        resets,
+                        traffic,
+                        copyPointReuse);
         this.admission = entrance.admission();
         this.changes = new ReservationChanges(this, context, issuer);
         this.controls =
@@ -184,13 +194,13 @@ final class OwnedVolume implements PartIssuer.Decisions {
         boolean hasOtherLayers = newer.layer() != record.layer();
         record = newer;
         issuer.onView(newer);
-        Barrier standing = barrier;
+        Barrier current = barrier;
         if (hasOtherLayers) {
             // only a barrier guarantees that nothing was in flight when the new layer was opened
-            kept.onLayer(standing != null && undecided() == 0, context.clock().nanos());
+            copyPointReuse.onLayer(current != null && undecided() == 0, context.clock().nanos());
         }
-        if (standing != null) {
-            standing.onView(hasOtherLayers);
+        if (current != null) {
+            current.onView(hasOtherLayers);
         }
         if (entrance.readLimits()) {
             admission.advanceAll();
@@ -222,10 +232,10 @@ final class OwnedVolume implements PartIssuer.Decisions {
                 answers.refuse(part, Refusal.EPOCH);
             }
         }
-        List<OwnedPart> givenUp = List.copyOf(issuer.undecided());
+        List<OwnedPart> abandoned = List.copyOf(issuer.undecided());
         issuer.cancelAll();
         changes.cancelAll();
-        givenUp.forEach(part -> answers.refuse(part, Refusal.EPOCH));
+        abandoned.forEach(part -> answers.refuse(part, Refusal.EPOCH));
         flushes.takeAll().forEach(part -> answers.refuse(part, Refusal.EPOCH));
         controls.cancelAll();
         unmaps.cancelAll();
@@ -300,9 +310,9 @@ final class OwnedVolume implements PartIssuer.Decisions {
         if (moving != null) {
             moving.onDecided();
         }
-        Barrier standing = barrier;
-        if (standing != null) {
-            standing.onDecided();
+        Barrier current = barrier;
+        if (current != null) {
+            current.onDecided();
         }
     }
 
@@ -321,8 +331,8 @@ final class OwnedVolume implements PartIssuer.Decisions {
     }
 
     /** Creates an fsync of all acknowledged writes, for a barrier. */
-    LogForce force(Runnable done) {
-        return new LogForce(record, pool, context, done, this::onFenced);
+    GroupFsync fsync(Runnable done) {
+        return new GroupFsync(record, pool, context, done, this::onFenced);
     }
 
     @Override
@@ -346,7 +356,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     @Override
     public void onFind(OwnedPart part, List<ByteRange> ranges) {
-        long layer = kept.find(record, ranges, context.clock().nanos());
+        long layer = copyPointReuse.find(record, ranges, context.clock().nanos());
         byte[] found = layer == 0 ? new byte[0] : ByteBuffer.allocate(8).putLong(layer).array();
         issuer.decide(part, part.done(Payload.of(found), new int[0]));
     }
@@ -358,13 +368,13 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     // ---- aborts, resets and closes
 
-    ResetNews resets() {
+    ResetPropagation resets() {
         return resets;
     }
 
-    void onResetTold(ProcessId from, ToOwner.ResetTold told) {
+    void onResetConfirmed(ProcessId from, ToOwner.ResetConfirmed told) {
         if (told.accessEpoch() == accessEpoch) {
-            resets.onTold(from, told.number());
+            resets.onConfirmed(from, told.number());
         }
     }
 
@@ -421,7 +431,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
     /** Resumes after a failed move. */
     void endMove() {
         move = null;
-        goOn();
+        resume();
     }
 
     // ---- layer changes
@@ -432,15 +442,15 @@ final class OwnedVolume implements PartIssuer.Decisions {
     }
 
     void onBarrier(ProcessId from, ToOwner.Barrier message) {
-        Barrier standing = barrier;
+        Barrier current = barrier;
         if (message.isOver()) {
-            if (standing != null && standing.isOf(from, message)) {
-                standing.onRelease();
+            if (current != null && current.isOf(from, message)) {
+                current.onRelease();
             }
-        } else if (state != State.SERVING || move != null || standing != null) {
+        } else if (state != State.SERVING || move != null || current != null) {
             request(from, message).onProblem("another change of it is in progress");
         } else {
-            stand(new Barrier(this, context, request(from, message)));
+            startBarrier(new Barrier(this, context, request(from, message)));
         }
     }
 
@@ -448,7 +458,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
         return new BarrierRequest(context, id, from, message.id());
     }
 
-    private void stand(Barrier starting) {
+    private void startBarrier(Barrier starting) {
         barrier = starting;
         starting.start();
     }
@@ -459,18 +469,18 @@ final class OwnedVolume implements PartIssuer.Decisions {
             // Like any layer change, it conflicts with a move or barrier. The host may retry.
             issuer.decide(part, part.refused(accessEpoch, true, context.ticks().fresh()));
         } else {
-            stand(new Format(this, context, issuer, part).barrier());
+            startBarrier(new Format(this, context, issuer, part).barrier());
         }
     }
 
     /** Resumes after a layer change was applied or abandoned. */
     void endBarrier() {
         barrier = null;
-        goOn();
+        resume();
     }
 
     /** Resumes admitting. */
-    private void goOn() {
+    private void resume() {
         if (state == State.HOLDING || state == State.HANDED) {
             state = State.SERVING;
             isHoldOver = false;
@@ -492,6 +502,6 @@ final class OwnedVolume implements PartIssuer.Decisions {
         }
         admission.advanceAll();
         controls.onTimer();
-        return move == null ? traffic.look(context.clock().nanos()) : null;
+        return move == null ? traffic.chooseTarget(context.clock().nanos()) : null;
     }
 }

@@ -197,10 +197,10 @@ public final class Owner {
                                                     .totals(
                                                             count.volume(),
                                                             context.clock().nanos())));
-            case ToOwner.ResetTold told -> {
+            case ToOwner.ResetConfirmed told -> {
                 OwnedVolume owned = volumes.get(told.volume());
                 if (owned != null) {
-                    owned.onResetTold(from, told);
+                    owned.onResetConfirmed(from, told);
                 }
             }
             case ToOwner.Barrier barrier -> {
@@ -349,7 +349,7 @@ public final class Owner {
             if (owned.isServing()) {
                 context.post().send(peer.node(), owned.serving());
             }
-            owned.resets().tell(peer);
+            owned.resets().resendTo(peer);
         }
     }
 
@@ -369,7 +369,7 @@ public final class Owner {
     /** Whether a node would lose the volume again because of its broken links. */
     private boolean isHindered(ControlState view, VolumeId volume, NodeId node) {
         VolumeRecord record = view.volumes().get(volume);
-        return record != null && context.links().get().hindrance(node, record.pool(), view) > 0;
+        return record != null && context.links().get().penalty(node, record.pool(), view) > 0;
     }
 
     private boolean isFit(ControlState view, NodeId id) {

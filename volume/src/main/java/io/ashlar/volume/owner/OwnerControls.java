@@ -37,7 +37,7 @@ final class OwnerControls {
     private final Flushes flushes;
     private final Admission admission;
     private final ReservationChanges changes;
-    private final ResetNews resets;
+    private final ResetPropagation resets;
     private final List<PendingControl> controls = new ArrayList<>();
 
     OwnerControls(
@@ -47,7 +47,7 @@ final class OwnerControls {
             Flushes flushes,
             Admission admission,
             ReservationChanges changes,
-            ResetNews resets) {
+            ResetPropagation resets) {
         this.volume = volume;
         this.context = context;
         this.issuer = issuer;
@@ -179,7 +179,7 @@ final class OwnerControls {
             // The requester may immediately check through another node, and expects the unit
             // attention there.
             control.isProving = true;
-            resets.spread(control, reset, () -> conclude(control));
+            resets.broadcast(control, reset, () -> conclude(control));
         }
     }
 

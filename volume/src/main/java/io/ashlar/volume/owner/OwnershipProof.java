@@ -19,7 +19,7 @@ final class OwnershipProof {
     private final long retryNanos;
     private final Runnable readView;
     private List<Runnable> waiting = new ArrayList<>();
-    private boolean isAsking;
+    private boolean isRequesting;
 
     /**
      * @param readView applies the newest view to the owner
@@ -34,29 +34,29 @@ final class OwnershipProof {
     /** Runs {@code then} when the view has reached a read index that was taken after this call. */
     void afterBarrier(Runnable then) {
         waiting.add(then);
-        if (!isAsking) {
-            ask();
+        if (!isRequesting) {
+            requestReadIndex();
         }
     }
 
-    private void ask() {
-        isAsking = true;
-        List<Runnable> asking = waiting;
+    private void requestReadIndex() {
+        isRequesting = true;
+        List<Runnable> batch = waiting;
         waiting = new ArrayList<>();
-        metadata.readBarrier(shard, index -> onIndex(index, asking));
+        metadata.readBarrier(shard, index -> onIndex(index, batch));
     }
 
-    private void onIndex(long index, List<Runnable> asking) {
+    private void onIndex(long index, List<Runnable> batch) {
         if (index < 0) {
-            waiting.addAll(0, asking);
-            shard.schedule(retryNanos, this::ask);
+            waiting.addAll(0, batch);
+            shard.schedule(retryNanos, this::requestReadIndex);
             return;
         }
-        isAsking = false;
+        isRequesting = false;
         readView.run();
-        asking.forEach(Runnable::run);
-        if (!waiting.isEmpty() && !isAsking) {
-            ask();
+        batch.forEach(Runnable::run);
+        if (!waiting.isEmpty() && !isRequesting) {
+            requestReadIndex();
         }
     }
 }

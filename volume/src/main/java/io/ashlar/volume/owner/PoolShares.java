@@ -25,15 +25,15 @@ public final class PoolShares {
     /** Each owner's minimum share of a limit, whatever the others report. */
     private static final double SHARE_MIN = 0.01;
 
-    private record Heard(PoolDemand demand, long nanos) {}
+    private record Report(PoolDemand demand, long nanos) {}
 
     private final Clock clock;
     private final PoolQuotas quotas;
     private final long silenceNanos;
-    private final SortedMap<Integer, SortedMap<NodeId, Heard>> others = new TreeMap<>();
+    private final SortedMap<Integer, SortedMap<NodeId, Report>> others = new TreeMap<>();
     private final SortedMap<Integer, PoolDemand> own = new TreeMap<>();
     private QosSettings settings = QosSettings.EMPTY;
-    private long lookedNanos;
+    private long updatedNanos;
 
     /**
      * @param silenceNanos an owner that has not reported for this long is assumed to use nothing
@@ -42,7 +42,7 @@ public final class PoolShares {
         this.clock = clock;
         this.quotas = quotas;
         this.silenceNanos = silenceNanos;
-        this.lookedNanos = clock.nanos();
+        this.updatedNanos = clock.nanos();
     }
 
     /** Applies new limits immediately. */
@@ -65,28 +65,28 @@ public final class PoolShares {
     public void onDemand(NodeId from, PoolDemand demand) {
         if (settings.pools().containsKey(demand.pool())) {
             others.computeIfAbsent(demand.pool(), _ -> new TreeMap<>())
-                    .put(from, new Heard(demand, clock.nanos()));
+                    .put(from, new Report(demand, clock.nanos()));
         }
     }
 
     /** Recomputes the shares, and returns the demands to broadcast. Called a few times a second. */
-    public List<PoolDemand> look() {
+    public List<PoolDemand> update() {
         if (settings.pools().isEmpty()) {
             return List.of();
         }
         long now = clock.nanos();
-        double seconds = Math.max(1, now - lookedNanos) / 1e9;
-        lookedNanos = now;
-        List<PoolDemand> told = new ArrayList<>();
+        double seconds = Math.max(1, now - updatedNanos) / 1e9;
+        updatedNanos = now;
+        List<PoolDemand> reports = new ArrayList<>();
         for (Integer pool : settings.pools().keySet()) {
             PoolDemand demand = quotas.of(pool).demand(pool, seconds);
             own.put(pool, demand);
             if (!demand.commands().isNone() || !demand.bytes().isNone()) {
-                told.add(demand);
+                reports.add(demand);
             }
         }
         divide();
-        return told;
+        return reports;
     }
 
     private void divide() {
@@ -114,11 +114,11 @@ public final class PoolShares {
         int volumes = mine == null ? 1 : Math.max(1, side.apply(mine).volumes());
         long all = volumes;
         double left = limit;
-        for (Map.Entry<NodeId, Heard> other :
+        for (Map.Entry<NodeId, Report> other :
                 others.getOrDefault(pool, new TreeMap<>()).entrySet()) {
-            Heard heard = other.getValue();
-            Demand demand = side.apply(heard.demand());
-            if (now - heard.nanos() > silenceNanos) {
+            Report report = other.getValue();
+            Demand demand = side.apply(report.demand());
+            if (now - report.nanos() > silenceNanos) {
                 continue;
             }
             all += demand.volumes();

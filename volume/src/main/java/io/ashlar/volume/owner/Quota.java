@@ -1,9 +1,9 @@
 package io.ashlar.volume.owner;
 
 /** Rate limiters for commands and for bytes. Either may be unlimited. */
-record Quota(Pace commands, Pace bytes) {
+record Quota(RateLimiter commands, RateLimiter bytes) {
     Quota() {
-        this(new Pace(), new Pace());
+        this(new RateLimiter(), new RateLimiter());
     }
 
     boolean isLimited() {

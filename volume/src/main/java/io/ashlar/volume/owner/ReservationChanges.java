@@ -76,7 +76,7 @@ final class ReservationChanges {
                         change,
                         (before, verdict) -> {
                             if (waits) {
-                                onShown(part, change, before, verdict);
+                                onApplied(part, change, before, verdict);
                             }
                         }));
         next();
@@ -91,9 +91,9 @@ final class ReservationChanges {
      * @param then runs once it is released, unless this owner is deposed first
      * @return whether there is one
      */
-    boolean endLegacy(Predicate<LegacyReservation> isMeant, Runnable then) {
+    boolean endLegacy(Predicate<LegacyReservation> matches, Runnable then) {
         LegacyReservation held = volume.record().reservations().legacy();
-        if (held == null || !isMeant.test(held)) {
+        if (held == null || !matches.test(held)) {
             return false;
         }
         end(new ReservationChange.LegacyEnd(held), then);
@@ -118,14 +118,14 @@ final class ReservationChanges {
         Queued first = queue.peek();
         if (first != null && !isSubmitted && !isOver) {
             isSubmitted = true;
-            ask(first, volume.record().reservations());
+            submitToRaft(first, volume.record().reservations());
         }
     }
 
     /**
      * @param before the table before the first submission
      */
-    private void ask(Queued queued, ReservationTable before) {
+    private void submitToRaft(Queued queued, ReservationTable before) {
         context.metadata()
                 .submit(
                         new Command.ChangeReservations(
@@ -156,14 +156,14 @@ final class ReservationChanges {
                                 context.settings().busyRetry().toNanos(),
                                 () -> {
                                     if (!isOver) {
-                                        ask(queued, before);
+                                        submitToRaft(queued, before);
                                     }
                                 });
             }
         }
     }
 
-    private void onShown(
+    private void onApplied(
             OwnedPart part,
             ReservationChange change,
             ReservationTable before,
@@ -173,9 +173,9 @@ final class ReservationChanges {
             issuer.decide(part, part.failed(error));
             return;
         }
-        Draining shown = new Draining(part, volume.admissions(), aborted(change, before));
-        draining.add(shown);
-        drop(shown);
+        Draining applied = new Draining(part, volume.admissions(), aborted(change, before));
+        draining.add(applied);
+        drop(applied);
         answerReady();
     }
 
@@ -185,7 +185,7 @@ final class ReservationChanges {
             case CONFLICT -> IoError.RESERVATION_CONFLICT;
             case INVALID_RELEASE -> IoError.INVALID_RELEASE;
             case INVALID -> IoError.INVALID_RESERVATION;
-            case NO_ROOM -> IoError.NO_REGISTRATION_ROOM;
+            case NO_ROOM -> IoError.TOO_MANY_REGISTRATIONS;
             case NOT_RESERVED -> IoError.NOT_RESERVED;
         };
     }
@@ -195,9 +195,9 @@ final class ReservationChanges {
         Set<Nexus> aborted = new TreeSet<>();
         if (change instanceof ReservationChange.Preempt preempt && preempt.abort()) {
             for (Map.Entry<Nexus, Registration> each : before.registrations().entrySet()) {
-                boolean isMeant =
+                boolean matches =
                         preempt.victimKey() == 0 || each.getValue().key() == preempt.victimKey();
-                if (isMeant && !each.getKey().equals(preempt.nexus())) {
+                if (matches && !each.getKey().equals(preempt.nexus())) {
                     aborted.add(each.getKey());
                 }
             }
@@ -206,50 +206,50 @@ final class ReservationChanges {
     }
 
     /** Drops the parts that a change forbids and that are not in flight. */
-    private void drop(Draining shown) {
-        if (!shown.aborted().isEmpty()) {
-            dropWaiting(shown);
+    private void drop(Draining applied) {
+        if (!applied.aborted().isEmpty()) {
+            dropWaiting(applied);
         }
         for (OwnedPart part : List.copyOf(issuer.undecided())) {
-            if (part.state == OwnedPart.State.ADMITTED && covers(shown, part)) {
-                issuer.decide(part, dropped(shown, part));
+            if (part.state == OwnedPart.State.ADMITTED && covers(applied, part)) {
+                issuer.decide(part, dropped(applied, part));
             }
         }
     }
 
-    private void dropWaiting(Draining shown) {
+    private void dropWaiting(Draining applied) {
         for (HostFence host : volume.fence().hosts()) {
             for (HostFence.Lane lane : host.lanes.values()) {
                 for (OwnedPart part : List.copyOf(lane.waiting)) {
-                    if (shown.aborted().contains(part.nexus())) {
+                    if (applied.aborted().contains(part.nexus())) {
                         lane.waiting.remove(part);
-                        volume.answer(part, dropped(shown, part));
+                        volume.answer(part, dropped(applied, part));
                     }
                 }
             }
         }
     }
 
-    private boolean covers(Draining shown, OwnedPart part) {
-        return part.admission <= shown.admission()
+    private boolean covers(Draining applied, OwnedPart part) {
+        return part.admission <= applied.admission()
                 && !part.isChangeOfReservations()
                 && context.rules().has(Rule.RESERVATION_DRAIN)
-                && (shown.aborted().contains(part.nexus()) || volume.obstacle(part) != null);
+                && (applied.aborted().contains(part.nexus()) || volume.obstacle(part) != null);
     }
 
-    private ToIngress dropped(Draining shown, OwnedPart part) {
+    private ToIngress dropped(Draining applied, OwnedPart part) {
         IoError obstacle = volume.obstacle(part);
         return part.failed(
-                obstacle == null || shown.aborted().contains(part.nexus())
+                obstacle == null || applied.aborted().contains(part.nexus())
                         ? IoError.ABORTED
                         : obstacle);
     }
 
     /** Returns the reply for a part that a change forbids, or null. */
     @Nullable ToIngress answerIfDropped(OwnedPart part) {
-        for (Draining shown : draining) {
-            if (covers(shown, part)) {
-                return dropped(shown, part);
+        for (Draining applied : draining) {
+            if (covers(applied, part)) {
+                return dropped(applied, part);
             }
         }
         return null;
@@ -260,16 +260,16 @@ final class ReservationChanges {
         if (draining.isEmpty()) {
             return;
         }
-        for (Draining shown : List.copyOf(draining)) {
-            if (!isAwaiting(shown) && draining.remove(shown)) {
-                issuer.decide(shown.part(), shown.part().done(Payload.EMPTY, new int[0]));
+        for (Draining applied : List.copyOf(draining)) {
+            if (!isAwaiting(applied) && draining.remove(applied)) {
+                issuer.decide(applied.part(), applied.part().done(Payload.EMPTY, new int[0]));
             }
         }
     }
 
-    private boolean isAwaiting(Draining shown) {
+    private boolean isAwaiting(Draining applied) {
         for (OwnedPart part : issuer.undecided()) {
-            if (covers(shown, part)) {
+            if (covers(applied, part)) {
                 return true;
             }
         }

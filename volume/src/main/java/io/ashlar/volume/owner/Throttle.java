@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the volume shard.
  */
 final class Throttle {
-    /** The minimum timer delay. The credit of {@link Pace} compensates for it. */
+    /** The minimum timer delay. The credit of {@link RateLimiter} compensates for it. */
     private static final long DELAY_NANOS_MIN = 1_000_000;
 
     private final Clock clock;

@@ -41,8 +41,8 @@ final class TrafficWatch {
     private long dwellNanos;
     private long servingNanos;
     private long notBeforeNanos;
-    private @Nullable NodeId favourite;
-    private int row;
+    private @Nullable NodeId candidateNode;
+    private int streak;
 
     TrafficWatch(MoveSettings settings, NodeId self) {
         this.settings = settings;
@@ -71,13 +71,13 @@ final class TrafficWatch {
 
     /** Records a failed attempt, and delays the next one. */
     void onFailed(long now) {
-        row = 0;
-        refusing = favourite;
+        streak = 0;
+        refusing = candidateNode;
         notBeforeNanos = Math.max(notBeforeNanos, now + settings.dwellMin().toNanos());
     }
 
     /** Closes the current interval if it is over. Returns the node to move to, or null. */
-    @Nullable NodeId look(long now) {
+    @Nullable NodeId chooseTarget(long now) {
         if (now - sliceNanos < settings.slice().toNanos()) {
             return null;
         }
@@ -86,13 +86,13 @@ final class TrafficWatch {
         slice.clear();
         sliceHost = null;
         hasSeveralHosts = false;
-        row = busiest != null && busiest.equals(favourite) ? row + 1 : 1;
-        favourite = busiest;
+        streak = busiest != null && busiest.equals(candidateNode) ? streak + 1 : 1;
+        candidateNode = busiest;
         boolean isDue =
                 settings.isImplicit()
                         && busiest != null
                         && !busiest.equals(self)
-                        && row >= settings.slices()
+                        && streak >= settings.slices()
                         && now - notBeforeNanos >= 0;
         return isDue ? busiest : null;
     }

@@ -31,7 +31,7 @@ public final class ChangeWatch {
     private final LoopShare share;
     private final Ingress ingress;
     private SortedMap<VolumeId, SortedMap<NodeId, PathState>> paths = new TreeMap<>();
-    private @Nullable ControlState looked;
+    private @Nullable ControlState lastView;
     private SortedSet<NodeId> alive = Collections.emptySortedSet();
     private boolean wasInTouch;
 
@@ -46,15 +46,15 @@ public final class ChangeWatch {
      *
      * @param nowAlive a different instance from the last call's if the set has changed
      */
-    public void look(ControlState view, SortedSet<NodeId> nowAlive, boolean isInTouch) {
-        ControlState former = looked == null ? view : looked;
-        if (looked != null
-                && looked.index() == view.index()
+    public void check(ControlState view, SortedSet<NodeId> nowAlive, boolean isInTouch) {
+        ControlState former = lastView == null ? view : lastView;
+        if (lastView != null
+                && lastView.index() == view.index()
                 && nowAlive == alive
                 && isInTouch == wasInTouch) {
             return;
         }
-        looked = view;
+        lastView = view;
         alive = nowAlive;
         wasInTouch = isInTouch;
         SortedMap<VolumeId, SortedMap<NodeId, PathState>> formerPaths = paths;
@@ -66,22 +66,22 @@ public final class ChangeWatch {
         }
         SortedMap<String, SortedMap<Integer, VolumeInfo>> before = new TreeMap<>();
         SortedMap<String, SortedMap<Integer, VolumeInfo>> now = new TreeMap<>();
-        boolean hasOtherRoom = share.isFirst() && deviceBytes(former) != deviceBytes(view);
-        ingress.forEachAssociation((id, tell) -> {
+        boolean hasOtherCapacity = share.isFirst() && deviceBytes(former) != deviceBytes(view);
+        ingress.forEachAssociation((id, events) -> {
             String host = id.host();
             before.computeIfAbsent(host, name -> volumes(former, name));
             now.computeIfAbsent(host, name -> volumes(view, name));
-            tellVolumes(
+            notifyVolumes(
                     before.getOrDefault(host, new TreeMap<>()),
                     now.getOrDefault(host, new TreeMap<>()),
-                    tell);
-            tellReservations(former, view, id, now.getOrDefault(host, new TreeMap<>()), tell);
-            tellPaths(formerPaths, now.getOrDefault(host, new TreeMap<>()), tell);
-            if (hasOtherRoom) {
-                tell.accept(new AssociationEvent.RoomChanged());
+                    events);
+            notifyReservations(former, view, id, now.getOrDefault(host, new TreeMap<>()), events);
+            notifyPaths(formerPaths, now.getOrDefault(host, new TreeMap<>()), events);
+            if (hasOtherCapacity) {
+                events.accept(new AssociationEvent.TotalCapacityChanged());
             }
             if (share.isFirst() && isKnown(former, host) && !isKnown(view, host)) {
-                tell.accept(new AssociationEvent.MustClose("the host was removed"));
+                events.accept(new AssociationEvent.MustClose("the host was removed"));
             }
         });
     }
@@ -108,29 +108,29 @@ public final class ChangeWatch {
         return bytes;
     }
 
-    private void tellVolumes(
+    private void notifyVolumes(
             SortedMap<Integer, VolumeInfo> before,
             SortedMap<Integer, VolumeInfo> now,
-            Consumer<AssociationEvent> tell) {
+            Consumer<AssociationEvent> events) {
         if (!ids(before).equals(ids(now))) {
-            tell.accept(new AssociationEvent.VolumesChanged());
+            events.accept(new AssociationEvent.VolumesChanged());
         }
         now.forEach((lun, volume) -> {
             VolumeInfo former = before.get(lun);
             if (former != null
                     && former.id().equals(volume.id())
                     && former.bytes() != volume.bytes()) {
-                tell.accept(new AssociationEvent.CapacityChanged(volume.id()));
+                events.accept(new AssociationEvent.CapacityChanged(volume.id()));
             }
             if (former != null
                     && former.id().equals(volume.id())
                     && former.explicitAlua() != volume.explicitAlua()) {
-                tell.accept(new AssociationEvent.OwnerChoiceChanged(volume.id()));
+                events.accept(new AssociationEvent.OwnerChoiceChanged(volume.id()));
             }
             if (former != null
                     && former.id().equals(volume.id())
                     && former.hasCache() != volume.hasCache()) {
-                tell.accept(new AssociationEvent.CachingChanged(volume.id()));
+                events.accept(new AssociationEvent.CachingChanged(volume.id()));
             }
         });
     }
@@ -139,12 +139,12 @@ public final class ChangeWatch {
      * Reports all reservation notices since the previous view. Intermediate states may have been
      * skipped.
      */
-    private void tellReservations(
+    private void notifyReservations(
             ControlState former,
             ControlState view,
             AssociationId id,
             SortedMap<Integer, VolumeInfo> volumes,
-            Consumer<AssociationEvent> tell) {
+            Consumer<AssociationEvent> events) {
         for (VolumeInfo volume : volumes.values()) {
             VolumeRecord before = former.volumes().get(volume.id());
             VolumeRecord after = view.volumes().get(volume.id());
@@ -154,15 +154,15 @@ public final class ChangeWatch {
             Nexus nexus = Nexus.of(id.initiatorPort(), self.node().value());
             if (after.reservations().protection().numberFor(nexus)
                     > before.reservations().protection().number()) {
-                tell.accept(new AssociationEvent.ProtectionChanged(volume.id()));
+                events.accept(new AssociationEvent.ProtectionChanged(volume.id()));
             }
-            long told = before.reservations().noticeCount();
-            if (after.reservations().noticeCount() == told) {
+            long previousCount = before.reservations().noticeCount();
+            if (after.reservations().noticeCount() == previousCount) {
                 continue;
             }
             Notice notice = after.reservations().notices().get(nexus);
-            if (notice != null && notice.number() > told) {
-                tell.accept(new AssociationEvent.ReservationsChanged(volume.id(), notice.kind()));
+            if (notice != null && notice.number() > previousCount) {
+                events.accept(new AssociationEvent.ReservationsChanged(volume.id(), notice.kind()));
             }
         }
     }
@@ -173,14 +173,14 @@ public final class ChangeWatch {
         return ids;
     }
 
-    private void tellPaths(
+    private void notifyPaths(
             SortedMap<VolumeId, SortedMap<NodeId, PathState>> former,
             SortedMap<Integer, VolumeInfo> volumes,
-            Consumer<AssociationEvent> tell) {
+            Consumer<AssociationEvent> events) {
         for (VolumeInfo volume : volumes.values()) {
             SortedMap<NodeId, PathState> before = former.get(volume.id());
             if (before != null && !before.equals(paths.get(volume.id()))) {
-                tell.accept(new AssociationEvent.PathsChanged(volume.id()));
+                events.accept(new AssociationEvent.PathsChanged(volume.id()));
             }
         }
     }

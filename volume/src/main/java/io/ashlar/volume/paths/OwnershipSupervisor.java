@@ -33,7 +33,7 @@ public final class OwnershipSupervisor {
     private final Clock clock;
     private final Shard shard;
     private final MetadataClient metadata;
-    private final BooleanSupplier isDeaf;
+    private final BooleanSupplier isIsolated;
     private final Supplier<Links> links;
     private final Liveness liveness;
     private final long silenceMaxNanos;
@@ -48,44 +48,44 @@ public final class OwnershipSupervisor {
      */
     private final SortedMap<NodeId, Long> lostSinceNanos = new TreeMap<>();
 
-    private long lookedNanos;
+    private long checkedNanos;
 
     public OwnershipSupervisor(
             Clock clock,
             Shard shard,
             MetadataClient metadata,
-            BooleanSupplier isDeaf,
+            BooleanSupplier isIsolated,
             Supplier<Links> links,
             Liveness liveness,
             VolumeSettings settings) {
         this.clock = clock;
         this.shard = shard;
         this.metadata = metadata;
-        this.isDeaf = isDeaf;
+        this.isIsolated = isIsolated;
         this.links = links;
         this.liveness = liveness;
         this.silenceMaxNanos = settings.ownerSilenceMax().toNanos();
         this.stallNanos = silenceMaxNanos / 2;
-        this.lookedNanos = clock.nanos();
+        this.checkedNanos = clock.nanos();
     }
 
     /** Called about every heartbeat interval. */
     public void onTimer() {
         long now = clock.nanos();
-        boolean wasStalled = now - lookedNanos > stallNanos;
-        lookedNanos = now;
+        boolean wasStalled = now - checkedNanos > stallNanos;
+        checkedNanos = now;
         if (wasStalled) {
             // This process was paused, so the peers' messages may still be unread.
             liveness.restart();
             lostSinceNanos.clear();
         }
-        if (!metadata.isLeader() || isDeaf.getAsBoolean()) {
+        if (!metadata.isLeader() || isIsolated.getAsBoolean()) {
             lostSinceNanos.clear();
             return; // every node tracks liveness, so a new leader already knows which nodes are
-                    // down
+            // down
         }
         ControlState view = metadata.state();
-        lookWhoFollows(view, now);
+        trackFollowers(view, now);
         Hindrances hindrances = new Hindrances(links.get(), view);
         for (VolumeRecord volume : view.volumes().values()) {
             String reason = reasonToMove(volume, view);
@@ -93,12 +93,13 @@ public final class OwnershipSupervisor {
             if ((reason == null && hindrance == 0) || proposals.containsKey(volume.id())) {
                 continue;
             }
-            NodeRecord heir = heir(volume, view, hindrances);
-            if (heir != null && reason != null) {
-                propose(volume, heir, reason);
-            } else if (heir != null && hindrances.of(heir.id(), volume.pool()) < hindrance) {
+            NodeRecord successor = successor(volume, view, hindrances);
+            if (successor != null && reason != null) {
+                propose(volume, successor, reason);
+            } else if (successor != null
+                    && hindrances.of(successor.id(), volume.pool()) < hindrance) {
                 NodeId owner = volume.owner().node();
-                propose(volume, heir, "not linked with " + links.get().missing(owner));
+                propose(volume, successor, "not linked with " + links.get().missing(owner));
             }
         }
     }
@@ -115,14 +116,14 @@ public final class OwnershipSupervisor {
         }
 
         int of(NodeId node, int pool) {
-            return links.areWhole()
+            return links.areIntact()
                     ? 0
                     : known.computeIfAbsent(pool, _ -> new TreeMap<>())
-                            .computeIfAbsent(node, n -> links.hindrance(n, pool, view));
+                            .computeIfAbsent(node, n -> links.penalty(n, pool, view));
         }
     }
 
-    private void lookWhoFollows(ControlState view, long now) {
+    private void trackFollowers(ControlState view, long now) {
         lostSinceNanos.keySet().retainAll(view.nodes().keySet());
         for (NodeId node : view.nodes().keySet()) {
             if (metadata.isFollowing(node)) {
@@ -155,7 +156,7 @@ public final class OwnershipSupervisor {
      * Chooses the healthy node least affected by broken links, then the one with the fewest
      * volumes, then the previous owner's node.
      */
-    private @Nullable NodeRecord heir(
+    private @Nullable NodeRecord successor(
             VolumeRecord volume, ControlState view, Hindrances hindrances) {
         SortedMap<NodeId, Integer> load = new TreeMap<>();
         for (VolumeRecord other : view.volumes().values()) {
@@ -197,17 +198,17 @@ public final class OwnershipSupervisor {
         return node.id().equals(volume.owner().node());
     }
 
-    private void propose(VolumeRecord volume, NodeRecord heir, String reason) {
+    private void propose(VolumeRecord volume, NodeRecord successor, String reason) {
         LOG.info(
                 "ownership of {} moves from {} to {} at access epoch {}: {}",
                 volume.id(),
                 volume.owner(),
-                heir.process(),
+                successor.process(),
                 volume.accessEpoch() + 1,
                 reason);
-        proposals.put(volume.id(), heir.id());
+        proposals.put(volume.id(), successor.id());
         metadata.submit(
-                new Command.TakeOwnership(volume.id(), volume.accessEpoch(), heir.process()),
+                new Command.TakeOwnership(volume.id(), volume.accessEpoch(), successor.process()),
                 shard,
                 outcome -> onOutcome(volume.id(), outcome));
     }

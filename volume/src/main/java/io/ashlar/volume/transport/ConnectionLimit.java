@@ -18,14 +18,14 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
     private final String protocol;
-    private final Places places;
+    private final ConnectionSlots slots;
 
     /**
      * @param protocol named in the log
      */
-    public ConnectionLimit(String protocol, Places places) {
+    public ConnectionLimit(String protocol, ConnectionSlots slots) {
         this.protocol = protocol;
-        this.places = places;
+        this.slots = slots;
     }
 
     @Override
@@ -36,17 +36,17 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             return;
         }
         InetAddress source = peer.getAddress();
-        if (!places.enter(source)) {
+        if (!slots.enter(source)) {
             child.unsafe().closeForcibly(); // close() needs an event loop, and it has none yet
             LOG.warn(
                     LogMarkers.CONNECTION_REFUSED,
                     "{} connection from {} refused: too many, {} are open",
                     protocol,
                     peer,
-                    places.size());
+                    slots.size());
             return;
         }
-        child.closeFuture().addListener(_ -> places.leave(source));
+        child.closeFuture().addListener(_ -> slots.leave(source));
         context.fireChannelRead(child);
     }
 }

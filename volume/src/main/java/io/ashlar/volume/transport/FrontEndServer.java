@@ -48,7 +48,11 @@ public final class FrontEndServer implements AutoCloseable {
      * @param halfOpen limits the connections that have not completed their login or Connect
      */
     public record Protocol(
-            String name, int backlog, Places all, Places halfOpen, Handlers handlers) {}
+            String name,
+            int backlog,
+            ConnectionSlots all,
+            ConnectionSlots halfOpen,
+            Handlers handlers) {}
 
     private final Protocol protocol;
     private final Listeners listeners;
@@ -101,7 +105,7 @@ public final class FrontEndServer implements AutoCloseable {
         InetAddress source = peer.getAddress();
         open.add(child);
         child.closeFuture().addListener(_ -> open.remove(child));
-        Places halfOpen = protocol.halfOpen();
+        ConnectionSlots halfOpen = protocol.halfOpen();
         if (halfOpen.enter(source)) {
             child.pipeline()
                     .addLast(protocol.handlers().create(child, () -> halfOpen.leave(source)));

@@ -21,20 +21,20 @@ public final class Listeners implements AutoCloseable {
      * Binds all addresses, or none.
      *
      * @param protocol named in messages
-     * @param places the connection limit, which all portals share
+     * @param slots the connection limit, which all portals share
      * @throws IllegalStateException if an address cannot be bound; the message says what to do
      */
     public static Listeners bind(
             ServerBootstrap bootstrap,
             List<InetSocketAddress> addresses,
             String protocol,
-            Places places) {
+            ConnectionSlots slots) {
         List<Channel> channels = new ArrayList<>();
         for (InetSocketAddress address : addresses) {
             ChannelFuture bound =
                     bootstrap
                             .clone()
-                            .handler(new ConnectionLimit(protocol, places))
+                            .handler(new ConnectionLimit(protocol, slots))
                             .bind(address)
                             .awaitUninterruptibly();
             if (!bound.isSuccess()) {

@@ -23,9 +23,9 @@ final class ErrorCodes {
             case INTERNAL -> 14;
             case INVALID_RELEASE -> 15;
             case INVALID_RESERVATION -> 16;
-            case NO_REGISTRATION_ROOM -> 17;
-            case NO_COPY_ROOM -> 18;
-            case COPY_POINT_OVER -> 19;
+            case TOO_MANY_REGISTRATIONS -> 17;
+            case TOO_MANY_COPY_POINTS -> 18;
+            case COPY_POINT_EXPIRED -> 19;
             case NOT_RESERVED -> 20;
         };
     }

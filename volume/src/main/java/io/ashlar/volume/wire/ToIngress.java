@@ -211,7 +211,7 @@ public sealed interface ToIngress extends PeerMessage {
 
     /**
      * A volume was reset by the given association at the given ingress. Confirmed by {@link
-     * ToOwner.ResetTold}, and resent on each new stream.
+     * ToOwner.ResetConfirmed}, and resent on each new stream.
      *
      * @param accessEpoch the owner's access epoch
      * @param number the reset's sequence number at that epoch

@@ -297,7 +297,7 @@ public sealed interface ToOwner extends PeerMessage {
      * @param accessEpoch from the {@link ToIngress.VolumeReset}
      * @param number from the same message
      */
-    record ResetTold(VolumeId volume, long accessEpoch, long number) implements ToOwner {
+    record ResetConfirmed(VolumeId volume, long accessEpoch, long number) implements ToOwner {
         public static final int TYPE = 0x0405;
 
         @Override
@@ -311,8 +311,8 @@ public sealed interface ToOwner extends PeerMessage {
             out.writeLong(accessEpoch).writeLong(number);
         }
 
-        static ResetTold decode(ByteBuf in) {
-            return new ResetTold(
+        static ResetConfirmed decode(ByteBuf in) {
+            return new ResetConfirmed(
                     VolumeMessages.readVolume(in), Wire.readLong(in), Wire.readLong(in));
         }
     }

@@ -46,7 +46,7 @@ public final class VolumeMessages {
                     case ToOwner.Pong.TYPE -> ToOwner.Pong.decode(body);
                     case ToOwner.Move.TYPE -> ToOwner.Move.decode(body);
                     case ToOwner.Barrier.TYPE -> ToOwner.Barrier.decode(body);
-                    case ToOwner.ResetTold.TYPE -> ToOwner.ResetTold.decode(body);
+                    case ToOwner.ResetConfirmed.TYPE -> ToOwner.ResetConfirmed.decode(body);
                     case ToOwner.Count.TYPE -> ToOwner.Count.decode(body);
                     case ToIngress.PartDone.TYPE -> ToIngress.PartDone.decode(body);
                     case ToIngress.PartFailed.TYPE -> ToIngress.PartFailed.decode(body);

@@ -10,7 +10,7 @@
  * <tr><td>0x0402</td><td>{@link io.ashlar.volume.wire.ToOwner.Pong}</td><td>ingress to owner, data</td></tr>
  * <tr><td>0x0403</td><td>{@link io.ashlar.volume.wire.ToOwner.Move}</td><td>any node to owner, data</td></tr>
  * <tr><td>0x0404</td><td>{@link io.ashlar.volume.wire.ToOwner.Barrier}</td><td>any node to owner, data</td></tr>
- * <tr><td>0x0405</td><td>{@link io.ashlar.volume.wire.ToOwner.ResetTold}</td><td>ingress to owner, data</td></tr>
+ * <tr><td>0x0405</td><td>{@link io.ashlar.volume.wire.ToOwner.ResetConfirmed}</td><td>ingress to owner, data</td></tr>
  * <tr><td>0x0406</td><td>{@link io.ashlar.volume.wire.ToOwner.Count}</td><td>ingress to all, data</td></tr>
  * <tr><td>0x0410</td><td>{@link io.ashlar.volume.wire.ToIngress.PartDone}</td><td>owner to ingress, data</td></tr>
  * <tr><td>0x0411</td><td>{@link io.ashlar.volume.wire.ToIngress.PartFailed}</td><td>owner to ingress, data</td></tr>

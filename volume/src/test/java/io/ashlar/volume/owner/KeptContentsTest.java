@@ -26,7 +26,7 @@ class KeptContentsTest {
     private static final List<ByteRange> FIRST = List.of(new ByteRange(4096, 4096));
     private static final List<ByteRange> ACROSS = List.of(new ByteRange(CHUNK - 4096, 8192));
 
-    private final KeptContents kept = new KeptContents(CHUNK);
+    private final CopyPointReuse kept = new CopyPointReuse(CHUNK);
 
     /** A volume whose first layer was frozen for copies. */
     private static VolumeRecord volume() {

@@ -13,7 +13,7 @@ class PaceTest {
      */
     @Test
     void aLowerLimitAfterDaysOfIdlenessLetsCommandsPass() {
-        Pace pace = new Pace();
+        RateLimiter pace = new RateLimiter();
         long now = -5 * SECOND;
         pace.set(1e9, SECOND, now);
         pace.pay(1, now);

@@ -21,7 +21,7 @@ final class ConnectionLimitTest {
     @Test
     void theAcceptingThreadRefusesAndAClosedConnectionMakesRoom() throws Exception {
         InetAddress loopback = InetAddress.getLoopbackAddress();
-        Places places = new Places(1, 1);
+        ConnectionSlots places = new ConnectionSlots(1, 1);
         BlockingQueue<Channel> served = new LinkedBlockingQueue<>();
         Semaphore busy = new Semaphore(0);
         try (TransportLoops acceptor = TransportLoops.create(1);

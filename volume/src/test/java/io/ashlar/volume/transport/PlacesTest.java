@@ -14,7 +14,7 @@ final class PlacesTest {
     /** Protects other hosts' logins from one that opens connections and says nothing. */
     @Test
     void oneSourceLeavesRoomForOthers() {
-        Places places = new Places(5, 3);
+        ConnectionSlots places = new ConnectionSlots(5, 3);
         for (int i = 0; i < 3; i++) {
             assertThat(places.enter(at("192.0.2.1"))).isTrue();
         }
@@ -28,7 +28,7 @@ final class PlacesTest {
     /** Protects the node: the listener has a limit over all sources. */
     @Test
     void theListenerHasALimitToo() {
-        Places places = new Places(2, 2);
+        ConnectionSlots places = new ConnectionSlots(2, 2);
         assertThat(places.enter(at("192.0.2.1"))).isTrue();
         assertThat(places.enter(at("192.0.2.2"))).isTrue();
         assertThat(places.enter(at("192.0.2.3"))).isFalse();
@@ -39,7 +39,7 @@ final class PlacesTest {
     /** Protects from one IPv6 host with many addresses; link-local ones are hosts of their own. */
     @Test
     void aSubnetOfIpv6IsOneSource() {
-        Places places = new Places(9, 1);
+        ConnectionSlots places = new ConnectionSlots(9, 1);
         assertThat(places.enter(at("2001:db8:0:1::1"))).isTrue();
         assertThat(places.enter(at("2001:db8:0:1::2"))).isFalse();
         assertThat(places.enter(at("2001:db8:0:2::1"))).isTrue();
@@ -50,7 +50,7 @@ final class PlacesTest {
     /** Protects memory: sources are forgotten with their last connection. */
     @Test
     void forgetsSourcesThatHaveNone() {
-        Places places = new Places(9, 3);
+        ConnectionSlots places = new ConnectionSlots(9, 3);
         for (int i = 0; i < 200; i++) {
             assertThat(places.enter(at("192.0.2." + i))).isTrue();
             places.leave(at("192.0.2." + i));

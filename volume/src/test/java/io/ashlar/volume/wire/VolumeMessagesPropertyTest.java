@@ -158,7 +158,7 @@ class VolumeMessagesPropertyTest {
                             random.nextLong(),
                             random.nextLong(),
                             new VolumeTotals(work(), work(), random.nextLong()));
-            case 20 -> new ToOwner.ResetTold(volume(), random.nextLong(), random.nextLong());
+            case 20 -> new ToOwner.ResetConfirmed(volume(), random.nextLong(), random.nextLong());
             case 19 ->
                     new PoolDemand(
                             random.nextInt(),

@@ -67,10 +67,10 @@ public final class CompareAndWrites {
                         case IoResult.Done _ -> task.good();
                         case IoResult.Miscompared(int offset) ->
                                 task.check(Sense.MISCOMPARE.with(offset));
-                        case IoResult.Kept _ ->
+                        case IoResult.CopyPointTaken _ ->
                                 task.check(Sense.INTERNAL); // not a result of this request
                         case IoResult.Failed(var error) ->
-                                ErrorMapping.fail(task, error, task.hasCompany());
+                                ErrorMapping.fail(task, error, task.hasOtherTasks());
                     }
                 });
     }

@@ -29,7 +29,7 @@ public final class LbaStatus {
     private static final int STEP_BYTES = 1024 * 1024;
 
     /** The aligned range for which a mapped first block is taken as representative. */
-    private static final int GLANCE_BYTES = 1024 * 1024;
+    private static final int PROBE_BYTES = 1024 * 1024;
 
     /** The most extents per answer, whatever the allocation length. */
     private static final int EXTENTS_MAX = 1024;
@@ -68,8 +68,8 @@ public final class LbaStatus {
         }
 
         /** Reads one physical block, and continues only if it is zero. */
-        void glance(long at) {
-            long end = Math.min(unit.volume().bytes(), (at / GLANCE_BYTES + 1) * GLANCE_BYTES);
+        void probe(long at) {
+            long end = Math.min(unit.volume().bytes(), (at / PROBE_BYTES + 1) * PROBE_BYTES);
             int bytes = (int) Math.min(Sizes.BLOCK_BYTES, end - at);
             read(
                     at,
@@ -159,15 +159,15 @@ public final class LbaStatus {
             task.check(Sense.LBA_OUT_OF_RANGE);
             return;
         }
-        long room = (Cdb.u32(task.cdb(), 10) - HEADER_BYTES) / DESCRIPTOR_BYTES;
-        int extentsMax = Math.clamp(room, 1, EXTENTS_MAX);
+        long capacity = (Cdb.u32(task.cdb(), 10) - HEADER_BYTES) / DESCRIPTOR_BYTES;
+        int extentsMax = Math.clamp(capacity, 1, EXTENTS_MAX);
         long from = lba * unit.blockBytes();
         Scan scan = new Scan(nexus, unit, task, from, extentsMax);
         task.reserve(
                 (int) Math.min(STEP_BYTES, scan.to - alignedDown(from)),
                 () -> {
                     if (extentsMax == 1) {
-                        scan.glance(alignedDown(from));
+                        scan.probe(alignedDown(from));
                     } else {
                         scan.step(alignedDown(from));
                     }

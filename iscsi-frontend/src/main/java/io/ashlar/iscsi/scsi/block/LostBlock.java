@@ -33,7 +33,7 @@ public final class LostBlock {
     }
 
     /** Completes the task with a medium error that has the block's LBA. */
-    public void tell() {
+    public void locate() {
         narrow(read.offset(), read.offset() + read.length());
     }
 

@@ -18,12 +18,12 @@ public final class CopyLog {
     /** Returns why an operation with this identifier cannot start now, or null. */
     @Nullable Sense refusal(int listId) {
         CopyOperation former = byListId.get(listId);
-        if (former != null && former.isUnderWay()) {
+        if (former != null && former.isInProgress()) {
             return Sense.OPERATION_IN_PROGRESS;
         }
         boolean hasRoom =
                 byListId.size() < KEPT_MAX
-                        || byListId.values().stream().anyMatch(each -> !each.isUnderWay());
+                        || byListId.values().stream().anyMatch(each -> !each.isInProgress());
         return hasRoom ? null : Sense.INSUFFICIENT_RESOURCES;
     }
 
@@ -32,7 +32,7 @@ public final class CopyLog {
         byListId.remove(listId);
         if (byListId.size() >= KEPT_MAX) {
             for (var entry : byListId.entrySet()) {
-                if (!entry.getValue().isUnderWay()) {
+                if (!entry.getValue().isInProgress()) {
                     byListId.remove(entry.getKey());
                     break;
                 }

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.copy;
 
-import io.ashlar.iscsi.scsi.task.Ending;
+import io.ashlar.iscsi.scsi.task.Completion;
 import io.ashlar.iscsi.scsi.task.ErrorMapping;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiStatus;
@@ -32,7 +32,7 @@ final class CopyOperation {
     private final LogicalUnit unit;
     private boolean isBackground;
     private boolean isCancelled;
-    private @Nullable Ending ending;
+    private @Nullable Completion ending;
     private int segments;
     private long bytes;
     private byte[] token = {};
@@ -60,7 +60,7 @@ final class CopyOperation {
     }
 
     /** Completes the command with GOOD, and continues in the background. */
-    void goOnBehind() {
+    void continueInBackground() {
         isBackground = true;
         task.goodAhead();
     }
@@ -71,9 +71,9 @@ final class CopyOperation {
                 request,
                 result -> {
                     if (isCancelled) {
-                        end(Ending.check(Sense.COPY_CLEARED));
+                        end(Completion.check(Sense.COPY_CLEARED));
                     } else if (result instanceof IoResult.Failed(IoError error)) {
-                        end(ErrorMapping.ending(error, task.hasCompany()));
+                        end(ErrorMapping.ending(error, task.hasOtherTasks()));
                     } else {
                         next.accept(result);
                     }
@@ -100,9 +100,9 @@ final class CopyOperation {
         token = new byte[0];
     }
 
-    void end(Ending how) {
+    void end(Completion how) {
         ending = how;
-        how.tell(task);
+        how.applyTo(task);
     }
 
     /** Cancels the operation after its in-flight I/O completes. */
@@ -110,7 +110,7 @@ final class CopyOperation {
         isCancelled = true;
     }
 
-    boolean isUnderWay() {
+    boolean isInProgress() {
         return ending == null && !task.isOver();
     }
 
@@ -120,8 +120,8 @@ final class CopyOperation {
 
     /** COPY OPERATION STATUS, SPC-4 table 249. */
     int status() {
-        Ending how = ending;
-        if (isUnderWay()) {
+        Completion how = ending;
+        if (isInProgress()) {
             return isBackground ? IN_BACKGROUND : IN_FOREGROUND;
         }
         if (how == null || how.status() == ScsiStatus.TASK_ABORTED || isCancelled) {
@@ -136,7 +136,7 @@ final class CopyOperation {
 
     /** EXTENDED COPY COMPLETION STATUS, SPC-4 table 250. */
     int completion() {
-        Ending how = ending;
+        Completion how = ending;
         return switch (status()) {
             case IN_FOREGROUND, IN_BACKGROUND -> 0;
             case TERMINATED -> ScsiStatus.TASK_ABORTED;
@@ -146,7 +146,7 @@ final class CopyOperation {
 
     /** Returns the final sense data, or null. */
     @Nullable Sense sense() {
-        Ending how = ending;
+        Completion how = ending;
         return how == null || status() == TERMINATED ? null : how.sense();
     }
 

@@ -66,7 +66,7 @@ public final class CopyResults {
         Cdb.put32(data, 0, data.length - 4L);
         data[4] = (byte) copy.action();
         data[5] = (byte) copy.status();
-        Cdb.put32(data, 8, copy.isUnderWay() ? DELAY_MILLIS : NO_DELAY);
+        Cdb.put32(data, 8, copy.isInProgress() ? DELAY_MILLIS : NO_DELAY);
         data[12] = (byte) copy.completion();
         data[13] = (byte) room;
         data[14] = (byte) told.length;
@@ -81,7 +81,7 @@ public final class CopyResults {
     /** Completes once the operation has no I/O in flight. */
     public static void abort(CopyNexus nexus, LogicalUnit unit, ScsiTask task) {
         CopyOperation copy = nexus.copies().get((int) Cdb.u32(task.cdb(), 2));
-        if (copy == null || !copy.isUnderWay()) {
+        if (copy == null || !copy.isInProgress()) {
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
@@ -90,7 +90,7 @@ public final class CopyResults {
     }
 
     private static void awaitEnd(CopyOperation copy, ScsiTask task) {
-        if (copy.isUnderWay()) {
+        if (copy.isInProgress()) {
             task.later(ABORT_LOOK_NANOS, () -> awaitEnd(copy, task));
         } else {
             task.good();

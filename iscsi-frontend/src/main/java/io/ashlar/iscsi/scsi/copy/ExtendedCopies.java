@@ -3,7 +3,7 @@ package io.ashlar.iscsi.scsi.copy;
 import io.ashlar.common.Payload;
 import io.ashlar.iscsi.scsi.copy.CopyList.Extent;
 import io.ashlar.iscsi.scsi.task.Cdb;
-import io.ashlar.iscsi.scsi.task.Ending;
+import io.ashlar.iscsi.scsi.task.Completion;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
@@ -100,7 +100,7 @@ public final class ExtendedCopies {
             nexus.copies().add(list.listId(), copy);
         }
         if (list.extents().isEmpty()) {
-            copy.end(Ending.GOOD);
+            copy.end(Completion.GOOD);
             return;
         }
         TimeLimit time = TimeLimit.of(task);
@@ -109,7 +109,7 @@ public final class ExtendedCopies {
 
     private static void next(CopyOperation copy, TimeLimit time, Iterator<Extent> extents) {
         if (!extents.hasNext()) {
-            copy.end(Ending.GOOD);
+            copy.end(Completion.GOOD);
             return;
         }
         Extent extent = extents.next();
@@ -132,7 +132,7 @@ public final class ExtendedCopies {
             return;
         }
         if (time.isOver()) {
-            copy.end(Ending.check(Sense.COPY_UNDERRUN));
+            copy.end(Completion.check(Sense.COPY_UNDERRUN));
             return;
         }
         int bytes = (int) Math.min(STEP_BYTES, extent.bytes() - done);
@@ -163,7 +163,7 @@ public final class ExtendedCopies {
             task.check(Sense.INVALID_FIELD_IN_CDB);
             return;
         }
-        if (!copy.isUnderWay()) {
+        if (!copy.isInProgress()) {
             nexus.copies().forget(listId);
         }
         byte[] data = new byte[STATUS_BYTES];
@@ -177,7 +177,7 @@ public final class ExtendedCopies {
 
     /** COPY COMMAND STATUS, SPC-4 table 254. */
     private static int status(CopyOperation copy) {
-        return copy.isUnderWay() ? IN_PROGRESS : copy.isGood() ? DONE : ENDED_WITH_ERRORS;
+        return copy.isInProgress() ? IN_PROGRESS : copy.isGood() ? DONE : ENDED_WITH_ERRORS;
     }
 
     /** RECEIVE COPY OPERATING PARAMETERS, SPC-4 section 6.19. */

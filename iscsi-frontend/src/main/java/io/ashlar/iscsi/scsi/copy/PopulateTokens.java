@@ -1,7 +1,7 @@
 package io.ashlar.iscsi.scsi.copy;
 
 import io.ashlar.iscsi.scsi.task.Cdb;
-import io.ashlar.iscsi.scsi.task.Ending;
+import io.ashlar.iscsi.scsi.task.Completion;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.Refusal;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
@@ -75,10 +75,10 @@ public final class PopulateTokens {
         CopyOperation copy = new CopyOperation(task, ACTION, unit);
         nexus.copies().add(listId, copy);
         if ((list[2] & IMMEDIATE) != 0) {
-            copy.goOnBehind();
+            copy.continueInBackground();
         }
         if (ranges.isEmpty()) {
-            copy.end(Ending.GOOD); // no token for an empty list
+            copy.end(Completion.GOOD); // no token for an empty list
             return;
         }
         copy.submit(
@@ -92,8 +92,8 @@ public final class PopulateTokens {
             long type,
             List<ByteRange> ranges,
             IoResult result) {
-        if (!(result instanceof IoResult.Kept(CopyPoint point))) {
-            copy.end(Ending.check(Sense.INTERNAL));
+        if (!(result instanceof IoResult.CopyPointTaken(CopyPoint point))) {
+            copy.end(Completion.check(Sense.INTERNAL));
             return;
         }
         copy.give(
@@ -105,6 +105,6 @@ public final class PopulateTokens {
                         ranges,
                         nexus.nonces().next(RodToken.NONCE_BYTES)));
         copy.copied(ranges.stream().mapToLong(ByteRange::bytes).sum());
-        copy.end(Ending.GOOD);
+        copy.end(Completion.GOOD);
     }
 }

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.copy;
 
-import io.ashlar.iscsi.scsi.task.Ending;
+import io.ashlar.iscsi.scsi.task.Completion;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.TimeLimit;
 import io.ashlar.volume.ByteRange;
@@ -44,12 +44,12 @@ final class RodCopy {
     private void next() {
         long done = copy.bytes();
         if (range == to.size()) {
-            copy.end(Ending.GOOD);
+            copy.end(Completion.GOOD);
             return;
         }
         if (done == available || (time.isOver() && done > 0)) {
             Sense sense = done == 0 ? Sense.NOTHING_COPIED : Sense.COPY_UNDERRUN;
-            copy.end(Ending.check(sense.with(done / copy.unit().blockBytes())));
+            copy.end(Completion.check(sense.with(done / copy.unit().blockBytes())));
             return;
         }
         ByteRange target = to.get(range);

@@ -169,7 +169,7 @@ final class RodToken {
             task.check(Sense.TOKEN_CORRUPT);
             return;
         }
-        if (point.isOver()) {
+        if (point.isExpired()) {
             task.check(Sense.TOKEN_EXPIRED);
             return;
         }

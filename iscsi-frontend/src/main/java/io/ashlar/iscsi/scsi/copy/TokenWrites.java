@@ -91,7 +91,7 @@ public final class TokenWrites {
         CopyOperation copy = new CopyOperation(task, ACTION, unit);
         nexus.copies().add(listId, copy);
         if ((list[2] & IMMEDIATE) != 0) {
-            copy.goOnBehind();
+            copy.continueInBackground();
         }
         new RodCopy(copy, rod, offset * unit.blockBytes(), to).start();
     }

@@ -81,12 +81,12 @@ public final class Diagnostics {
 
     private static void onRead(ScsiTask task, IoResult result) {
         switch (result) {
-            case IoResult.Done _, IoResult.Miscompared _, IoResult.Kept _ -> task.good();
+            case IoResult.Done _, IoResult.Miscompared _, IoResult.CopyPointTaken _ -> task.good();
             case IoResult.Failed(IoError error) -> {
                 if (error == IoError.UNRECOVERED_READ || error == IoError.INTERNAL) {
                     task.check(Sense.SELF_TEST_FAILED);
                 } else {
-                    ErrorMapping.fail(task, error, task.hasCompany());
+                    ErrorMapping.fail(task, error, task.hasOtherTasks());
                 }
             }
         }

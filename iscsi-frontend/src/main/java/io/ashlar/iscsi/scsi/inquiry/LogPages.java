@@ -6,7 +6,7 @@ import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.Thresholds;
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 import io.ashlar.volume.VolumeTotals;
 import java.util.List;
 
@@ -170,11 +170,11 @@ public final class LogPages {
     private static List<Parameter> parameters(Page page, ITNexus nexus, LogicalUnit unit) {
         return switch (page.code) {
             case PROVISIONING -> {
-                Room room = nexus.volumes().room(unit.volume().id());
+                SpaceEstimate space = nexus.volumes().space(unit.volume().id());
                 yield List.of(
-                        resources(AVAILABLE_COUNT, Thresholds.available(room)),
-                        resources(USED_COUNT, Thresholds.used(room)),
-                        resources(AVAILABLE_PERCENT, (long) room.freePercent() << Short.SIZE));
+                        resources(AVAILABLE_COUNT, Thresholds.available(space)),
+                        resources(USED_COUNT, Thresholds.used(space)),
+                        resources(AVAILABLE_PERCENT, (long) space.freePercent() << Short.SIZE));
             }
             // the current and the reference temperature
             case TEMPERATURE ->

@@ -6,7 +6,7 @@ import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
 import io.ashlar.iscsi.scsi.task.Thresholds;
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
@@ -146,10 +146,10 @@ public final class ModePages {
                 }
                 case EXCEPTIONS -> {
                     if (subpage == PROVISIONING_SUBPAGE) {
-                        Room room = nexus.volumes().room(unit.volume().id());
+                        SpaceEstimate space = nexus.volumes().space(unit.volume().id());
                         page[Thresholds.PAGE_AT] = (byte) THRESHOLD_ENABLED;
                         page[Thresholds.PAGE_AT + 1] = AVAILABLE;
-                        Cdb.put32(page, Thresholds.PAGE_AT + 4, Thresholds.armed(room));
+                        Cdb.put32(page, Thresholds.PAGE_AT + 4, Thresholds.armed(space));
                     } else {
                         page[2] = DEXCPT;
                     }

@@ -102,7 +102,7 @@ public final class ModeSelects {
                 volume,
                 table -> {
                     if (table.isEmpty()) {
-                        ErrorMapping.fail(task, IoError.UNREACHABLE, task.hasCompany());
+                        ErrorMapping.fail(task, IoError.UNREACHABLE, task.hasOtherTasks());
                     } else if (!wanted.isProtected() && !table.get().protection().isSet()) {
                         done.run();
                     } else {

@@ -64,7 +64,7 @@ public final class ReserveIn {
                     if (table.isPresent()) {
                         task.respond(view.apply(table.get()), Cdb.u16(task.cdb(), 7));
                     } else {
-                        ErrorMapping.fail(task, IoError.UNREACHABLE, task.hasCompany());
+                        ErrorMapping.fail(task, IoError.UNREACHABLE, task.hasOtherTasks());
                     }
                 });
     }

@@ -36,7 +36,7 @@ public interface ScsiTask {
     boolean isOver();
 
     /** Whether other commands are in progress in this session. */
-    boolean hasCompany();
+    boolean hasOtherTasks();
 
     /**
      * Receives up to {@code bytes} of data from the initiator, then runs {@code next}. That amount

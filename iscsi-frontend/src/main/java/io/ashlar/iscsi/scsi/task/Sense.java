@@ -29,7 +29,8 @@ public record Sense(int key, int code, long information) {
 
     public static final Sense INVALID_FIELD_IN_LIST = new Sense(ILLEGAL_REQUEST_KEY, 0x2600);
     public static final Sense INVALID_RELEASE = new Sense(ILLEGAL_REQUEST_KEY, 0x2604);
-    public static final Sense NO_REGISTRATION_ROOM = new Sense(ILLEGAL_REQUEST_KEY, 0x5504);
+    public static final Sense INSUFFICIENT_REGISTRATION_RESOURCES =
+            new Sense(ILLEGAL_REQUEST_KEY, 0x5504);
     public static final Sense PARAMETER_LIST_LENGTH = new Sense(ILLEGAL_REQUEST_KEY, 0x1A00);
     public static final Sense LBA_OUT_OF_RANGE = new Sense(ILLEGAL_REQUEST_KEY, 0x2100);
     public static final Sense NO_SUCH_LUN = new Sense(ILLEGAL_REQUEST_KEY, 0x2500);
@@ -58,7 +59,7 @@ public record Sense(int key, int code, long information) {
 
     public static final Sense OPERATION_IN_PROGRESS = new Sense(ILLEGAL_REQUEST_KEY, 0x0016);
     public static final Sense INSUFFICIENT_RESOURCES = new Sense(ILLEGAL_REQUEST_KEY, 0x5503);
-    static final Sense NO_COPY_ROOM = new Sense(ILLEGAL_REQUEST_KEY, 0x550C);
+    static final Sense INSUFFICIENT_COPY_RESOURCES = new Sense(ILLEGAL_REQUEST_KEY, 0x550C);
     public static final Sense TOKEN_REMOTE = new Sense(ILLEGAL_REQUEST_KEY, 0x2302);
     public static final Sense TOKEN_UNKNOWN = new Sense(ILLEGAL_REQUEST_KEY, 0x2304);
     public static final Sense TOKEN_CORRUPT = new Sense(ILLEGAL_REQUEST_KEY, 0x2305);

@@ -1,6 +1,6 @@
 package io.ashlar.iscsi.scsi.task;
 
-import io.ashlar.volume.Room;
+import io.ashlar.volume.SpaceEstimate;
 
 /**
  * Logical block provisioning thresholds, SBC-4 section 4.7.3.7. One threshold applies to all
@@ -22,20 +22,20 @@ public final class Thresholds {
     }
 
     /** Free threshold sets. */
-    public static long available(Room room) {
+    public static long available(SpaceEstimate room) {
         return part(room, room.freePercent());
     }
 
-    public static long used(Room room) {
+    public static long used(SpaceEstimate room) {
         return part(room, 100) - available(room);
     }
 
     /** The number of free sets at which hosts are warned. */
-    public static long armed(Room room) {
-        return part(room, room.scarcePercent());
+    public static long armed(SpaceEstimate room) {
+        return part(room, room.lowSpacePercent());
     }
 
-    private static long part(Room room, int percent) {
+    private static long part(SpaceEstimate room, int percent) {
         return Math.min(room.bytes() / SET_BYTES * percent / 100, 0xFFFF_FFFFL);
     }
 }

@@ -24,7 +24,7 @@ public enum UnitAttention {
     CAPACITY_CHANGED(0x2A09),
     PATHS_CHANGED(0x2A06),
     /** INFORMATION holds the threshold's offset in mode page 1Ch/02h. */
-    ROOM_SCARCE(0x3807, Thresholds.PAGE_AT);
+    SOFT_THRESHOLD_REACHED(0x3807, Thresholds.PAGE_AT);
 
     private final Sense sense;
 

@@ -44,53 +44,53 @@ public final class BlockRepair {
         final ArrayDeque<ProcessId> left;
 
         /** Whether to retry members that did not reply. */
-        final boolean insists;
+        final boolean retries;
 
-        long askedNanos;
+        long requestedNanos;
 
         /** Whether some member did not reply, and so may still have the blocks intact. */
-        boolean unsure;
+        boolean hasTimedOut;
 
         FetchWait(
                 BlockRange range,
                 Consumer<@Nullable Blocks> done,
                 ArrayDeque<ProcessId> left,
-                boolean insists) {
+                boolean retries) {
             this.range = range;
             this.done = done;
             this.left = left;
-            this.insists = insists;
+            this.retries = retries;
         }
     }
 
-    private final Lead primary;
+    private final PrimaryTerm primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
-    private final RangeGate gate;
+    private final RangeLock gate;
     private List<CommitWait> commitWaits = new ArrayList<>();
     private final Map<Long, FetchWait> fetches = new HashMap<>();
     private final List<BlockRange> requestedRepairs = new ArrayList<>();
     private long nextFetchId = 1;
 
     public BlockRepair(
-            Lead primary,
+            PrimaryTerm primary,
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
-            RangeGate gate) {
+            RangeLock gate) {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
         this.replica = replica;
-        this.gate = environment.rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeGate();
+        this.gate = environment.rules().has(Rule.REPAIR_ENTRY) ? gate : new RangeLock();
     }
 
     /**
      * Reads local blocks once no write to them is in flight, fetching corrupt ones from another
      * member. Passes null if no member has them intact.
      */
-    public void readOwn(BlockRange range, Consumer<@Nullable Blocks> done) {
+    public void readLocal(BlockRange range, Consumer<@Nullable Blocks> done) {
         replica.whenQuiet(
                 range,
                 () ->
@@ -103,7 +103,7 @@ public final class BlockRepair {
                                     switch (result) {
                                         case ReadResult.Ok(Blocks blocks) -> done.accept(blocks);
                                         case ReadResult.Corrupt damage -> {
-                                            group.noteDamage(replica.device().id(), damage);
+                                            group.recordCorruption(replica.device().id(), damage);
                                             whenCommitted(
                                                     range,
                                                     () -> fetch(range, others(), true, done));
@@ -119,7 +119,7 @@ public final class BlockRepair {
         gate.acquire(
                 range,
                 () ->
-                        readOwn(
+                        readLocal(
                                 range,
                                 blocks -> {
                                     if (blocks == null) {
@@ -141,11 +141,11 @@ public final class BlockRepair {
     /** Handles a backup's report of corruption by rewriting the range on all members. */
     public void onRepairRequest(ProcessId from, GroupMessage.Fetch request) {
         BlockRange range = request.range();
-        if (request.epoch() != primary.leadEpoch()
+        if (request.epoch() != primary.primaryEpoch()
                 || !primary.config().isMember(from)
                 || !primary.isServing()
                 || group.handsOver()
-                || !primary.takesMore()
+                || !primary.acceptsBackgroundWrites()
                 || requestedRepairs.size() >= REQUESTED_REPAIRS_MAX
                 || requestedRepairs.stream().anyMatch(range::overlaps)) {
             return;
@@ -211,27 +211,27 @@ public final class BlockRepair {
     private void fetch(
             BlockRange range,
             ArrayDeque<ProcessId> members,
-            boolean insists,
+            boolean retries,
             Consumer<@Nullable Blocks> done) {
-        group.stir();
+        group.markActive();
         long fetchId = nextFetchId++;
-        fetches.put(fetchId, new FetchWait(range, done, members, insists));
-        askNext(fetchId);
+        fetches.put(fetchId, new FetchWait(range, done, members, retries));
+        tryNext(fetchId);
     }
 
-    private void askNext(long fetchId) {
+    private void tryNext(long fetchId) {
         FetchWait wait = java.util.Objects.requireNonNull(fetches.get(fetchId));
         ProcessId next = wait.left.pollFirst();
         if (next == null) {
             fetches.remove(fetchId);
-            if (wait.unsure && wait.insists) {
+            if (wait.hasTimedOut && wait.retries) {
                 fetch(wait.range, others(), true, wait.done);
             } else {
                 wait.done.accept(null);
             }
             return;
         }
-        wait.askedNanos = environment.clock().nanos();
+        wait.requestedNanos = environment.clock().nanos();
         primary.send(
                 next.node(),
                 new GroupMessage.Fetch(group.id(), primary.config().epoch(), fetchId, wait.range));
@@ -240,14 +240,14 @@ public final class BlockRepair {
     public void onFetchReply(GroupMessage.FetchReply reply) {
         FetchWait wait = fetches.get(reply.fetchId());
         // Fetch ids restart with every term: a reply from an earlier term is for other blocks.
-        if (wait == null || reply.epoch() < primary.leadEpoch()) {
+        if (wait == null || reply.epoch() < primary.primaryEpoch()) {
             return;
         }
         if (reply.blocks().count() == wait.range.count() && reply.blocks().firstMismatch() < 0) {
             fetches.remove(reply.fetchId());
             wait.done.accept(reply.blocks());
         } else {
-            askNext(reply.fetchId());
+            tryNext(reply.fetchId());
         }
     }
 
@@ -259,7 +259,7 @@ public final class BlockRepair {
         }
     }
 
-    public boolean isAtRest() {
+    public boolean isIdle() {
         return fetches.isEmpty() && commitWaits.isEmpty();
     }
 
@@ -270,9 +270,10 @@ public final class BlockRepair {
         long now = environment.clock().nanos();
         for (long fetchId : List.copyOf(fetches.keySet())) {
             FetchWait wait = fetches.get(fetchId);
-            if (wait != null && now - wait.askedNanos > 2 * environment.settings().resendNanos()) {
-                wait.unsure = true;
-                askNext(fetchId);
+            if (wait != null
+                    && now - wait.requestedNanos > 2 * environment.settings().resendNanos()) {
+                wait.hasTimedOut = true;
+                tryNext(fetchId);
             }
         }
     }

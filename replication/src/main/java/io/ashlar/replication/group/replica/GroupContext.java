@@ -37,13 +37,13 @@ public final class GroupContext {
     private final Shard shard;
     private final Proposals proposals;
     private final Consumer<String> onLeave;
-    private final Runnable onStir;
+    private final Runnable onActivity;
     private ControlState view;
     private long learnIds;
 
     /**
      * @param onLeave see {@link #leave}
-     * @param onStir see {@link #stir}
+     * @param onActivity see {@link #markActive}
      */
     public GroupContext(
             PgId id,
@@ -52,14 +52,14 @@ public final class GroupContext {
             Proposals proposals,
             ControlState view,
             Consumer<String> onLeave,
-            Runnable onStir) {
+            Runnable onActivity) {
         this.id = id;
         this.environment = environment;
         this.shard = shard;
         this.proposals = proposals;
         this.view = view;
         this.onLeave = onLeave;
-        this.onStir = onStir;
+        this.onActivity = onActivity;
     }
 
     public PgId id() {
@@ -81,8 +81,8 @@ public final class GroupContext {
     }
 
     /** Marks the group as active, so that its next tick is not skipped. */
-    public void stir() {
-        onStir.run();
+    public void markActive() {
+        onActivity.run();
     }
 
     /**
@@ -179,7 +179,7 @@ public final class GroupContext {
     /** Whether the volume's data does not belong here: it is deleted, or in another pool. */
     public boolean isForeign(VolumeId volume) {
         VolumeRecord record = view.volumes().get(volume);
-        return record == null ? isDeleted(volume) : !PoolMoves.mayLieIn(view, record, id.pool());
+        return record == null ? isDeleted(volume) : !PoolMoves.mayBeIn(view, record, id.pool());
     }
 
     /** Whether a newer process has registered for the node. */
@@ -233,7 +233,7 @@ public final class GroupContext {
     }
 
     /** Counts and logs a corrupt block found by a local read. */
-    public void noteDamage(DeviceId device, ReadResult.Corrupt damage) {
+    public void recordCorruption(DeviceId device, ReadResult.Corrupt damage) {
         environment.counters().corrupt.increment();
         LOG.warn("{}: damaged block on device {}: {}", id, device, damage);
     }

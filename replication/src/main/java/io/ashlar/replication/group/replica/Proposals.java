@@ -126,7 +126,7 @@ public final class Proposals {
         LOG.debug("{}: at epoch {} proposes to {}", pg, epoch, describe(change));
         if (force && mayLeaveAlone(change)) {
             proposal.inFlight = true;
-            replica.force(stored -> {
+            replica.fsync(stored -> {
                 proposal.inFlight = false;
                 if (!stored) {
                     proposal.rejectedAt = 0; // never submitted
@@ -206,7 +206,7 @@ public final class Proposals {
     private void end(Proposal proposal) {
         open.remove(proposal);
         if (proposal.against != null) {
-            environment.leases().petitionDecided(proposal.against);
+            environment.leases().takeoverDecided(proposal.against);
         }
         if (proposal.change instanceof Change.HandOver) {
             environment.handOvers().end();

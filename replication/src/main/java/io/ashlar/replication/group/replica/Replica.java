@@ -49,7 +49,7 @@ public final class Replica {
     private long cachedWrites;
 
     /** How many of those are known to be durable. */
-    private long forcedWrites;
+    private long fsyncedWrites;
 
     public Replica(PgId pg, ChunkDevice device, Shard shard, int logEntriesMax) {
         this.pg = pg;
@@ -123,7 +123,7 @@ public final class Replica {
     }
 
     /** Whether the log has an entry for these blocks that is not known to be committed. */
-    public boolean isUndecided(BlockRange range) {
+    public boolean isUncommitted(BlockRange range) {
         for (int i = log.size() - 1; i >= 0 && log.get(i).sequence() > committed; i--) {
             if (log.get(i).range().overlaps(range)) {
                 return true;
@@ -171,12 +171,12 @@ public final class Replica {
     }
 
     /** Whether all writes acknowledged since loading are durable. */
-    public boolean isForced() {
-        return forcedWrites == cachedWrites;
+    public boolean isFsynced() {
+        return fsyncedWrites == cachedWrites;
     }
 
     /** Fsyncs all earlier changes. */
-    void force(Consumer<Boolean> done) {
+    void fsync(Consumer<Boolean> done) {
         committedStored = committed;
         write(null, List.of(new StoreOp.Committed(pg, committed)), done);
     }
@@ -298,7 +298,8 @@ public final class Replica {
                                 pg);
                     }
                     switch (result) {
-                        case WriteResult.Durable() -> forcedWrites = Math.max(forcedWrites, before);
+                        case WriteResult.Durable() ->
+                                fsyncedWrites = Math.max(fsyncedWrites, before);
                         case WriteResult.OutOfSpace() ->
                                 failure = "device " + device.id() + " is full";
                         case WriteResult.Failed(String reason) ->

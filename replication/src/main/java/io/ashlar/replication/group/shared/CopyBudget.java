@@ -55,7 +55,7 @@ public final class CopyBudget {
      * While host I/O is waiting, how long one group's catch-up excludes this process's other
      * groups.
      */
-    static final long ALONE_NANOS = 60_000_000_000L;
+    static final long EXCLUSIVE_NANOS = 60_000_000_000L;
 
     private static final long SECOND = 1_000_000_000L;
 
@@ -104,9 +104,9 @@ public final class CopyBudget {
     private final Latency reads = new Latency();
     private final Latency writes = new Latency();
     private final Map<ProcessId, InFlight> inFlight = new TreeMap<>(CopyBudget::compare);
-    private final Map<PgId, Long> teachSince = new TreeMap<>();
+    private final Map<PgId, Long> catchUpSince = new TreeMap<>();
     private long floor;
-    private long most;
+    private long ceiling;
     private double rate;
     private double credit;
     private boolean seen;
@@ -117,12 +117,12 @@ public final class CopyBudget {
 
     /**
      * @param floor bytes per second that are always allowed
-     * @param most bytes per second while hosts are idle
+     * @param ceiling bytes per second while hosts are idle
      */
-    public CopyBudget(long floor, long most) {
+    public CopyBudget(long floor, long ceiling) {
         this.floor = floor;
-        this.most = most;
-        this.rate = most;
+        this.ceiling = ceiling;
+        this.rate = ceiling;
     }
 
     private static int compare(ProcessId one, ProcessId other) {
@@ -132,10 +132,10 @@ public final class CopyBudget {
     }
 
     /** Changes the limits. */
-    public synchronized void limit(long newFloor, long newMost) {
+    public synchronized void limit(long newFloor, long newCeiling) {
         floor = newFloor;
-        most = newMost;
-        rate = Math.clamp(rate, floor, most);
+        ceiling = newCeiling;
+        rate = Math.clamp(rate, floor, ceiling);
     }
 
     // ---- host requests
@@ -176,22 +176,22 @@ public final class CopyBudget {
         stepNanos = nowNanos;
         long endedNow = reads.ended.sum() + writes.ended.sum() + dropped.sum();
         long waiting = begun.sum() - endedNow;
-        boolean isAsked = endedNow != endedBefore || waiting > 0;
+        boolean isBusy = endedNow != endedBefore || waiting > 0;
         endedBefore = endedNow;
         boolean wasIdle = nowNanos - busyNanos > IDLE_NANOS;
-        if (isAsked) {
+        if (isBusy) {
             busyNanos = nowNanos;
         }
         boolean isIdle = nowNanos - busyNanos > IDLE_NANOS;
         boolean hasRisen = reads.hasRisen(nowNanos) | writes.hasRisen(nowNanos);
         if (isIdle) {
-            rate = most;
+            rate = ceiling;
         } else if (wasIdle) {
             rate = floor;
         } else if (hasRisen || waiting >= QUEUED_MIN) {
             rate = Math.max(floor, rate / 2);
         } else {
-            rate = Math.min(most, rate + (double) floor / STEPS_UP);
+            rate = Math.min(ceiling, rate + (double) floor / STEPS_UP);
         }
     }
 
@@ -235,7 +235,7 @@ public final class CopyBudget {
     }
 
     /** Refunds rate for non-urgent bytes that did not have to be copied. */
-    public synchronized void spare(long bytes) {
+    public synchronized void refund(long bytes) {
         credit = Math.min(burst(), credit + bytes);
     }
 
@@ -258,12 +258,12 @@ public final class CopyBudget {
      * sequential ones. A group excludes others for at most a minute, since only its own disk may be
      * slow.
      */
-    public synchronized boolean mayTeach(PgId pg, long nowNanos) {
+    public synchronized boolean mayStartCatchUp(PgId pg, long nowNanos) {
         if (!yields()) {
             return true;
         }
-        for (Map.Entry<PgId, Long> other : teachSince.entrySet()) {
-            if (!other.getKey().equals(pg) && nowNanos - other.getValue() < ALONE_NANOS) {
+        for (Map.Entry<PgId, Long> other : catchUpSince.entrySet()) {
+            if (!other.getKey().equals(pg) && nowNanos - other.getValue() < EXCLUSIVE_NANOS) {
                 return false;
             }
         }
@@ -271,17 +271,17 @@ public final class CopyBudget {
     }
 
     /** Records whether a group has learners. Must be called whenever that may have changed. */
-    public synchronized void teaches(PgId pg, boolean hasLearners, long nowNanos) {
+    public synchronized void setHasLearners(PgId pg, boolean hasLearners, long nowNanos) {
         if (hasLearners) {
-            teachSince.putIfAbsent(pg, nowNanos);
+            catchUpSince.putIfAbsent(pg, nowNanos);
         } else {
-            teachSince.remove(pg);
+            catchUpSince.remove(pg);
         }
     }
 
     /** Whether background work should yield to host I/O, because the rate is near its floor. */
     public synchronized boolean yields() {
-        return rate < most && rate <= 2.0 * floor;
+        return rate < ceiling && rate <= 2.0 * floor;
     }
 
     /** Returns the current rate limit. */

@@ -3,7 +3,7 @@ package io.ashlar.replication.group.shared;
 import io.ashlar.common.Clock;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
-import io.ashlar.metadata.Hearing;
+import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PeerTransport;
@@ -46,16 +46,16 @@ public record GroupEnvironment(
         long startedNanos,
         Consumer<String> fatal) {
     /**
-     * Whether this process is isolated (see {@link Hearing}): fewer than a majority of the voters
+     * Whether this process is isolated (see {@link Isolation}): fewer than a majority of the voters
      * have answered a heartbeat sent within the lease time.
      */
-    public boolean isDeaf() {
-        return isDeaf(settings.leaseNanos());
+    public boolean isIsolated() {
+        return isIsolated(settings.leaseNanos());
     }
 
-    private boolean isDeaf(long silenceNanos) {
-        return Hearing.isDeaf(
-                metadata, self.node(), process -> !leases.isSilent(process, silenceNanos));
+    private boolean isIsolated(long silenceNanos) {
+        return Isolation.isIsolated(
+                metadata, self.node(), process -> !leases.isUnresponsive(process, silenceNanos));
     }
 
     /**
@@ -63,16 +63,16 @@ public record GroupEnvironment(
      * as isolated: otherwise a peer whose last reply was lost just before the others' would be
      * declared unresponsive.
      */
-    public boolean judgesNobody() {
+    public boolean suspendsFailureDetection() {
         return rules.has(Rule.DEAF_JUDGES_NOBODY)
-                && isDeaf(settings.leaseNanos() - 2 * settings.beaconNanos());
+                && isIsolated(settings.leaseNanos() - 2 * settings.heartbeatNanos());
     }
 
     /**
      * Continues background work: immediately, or, if it should yield to host I/O, after a delay as
      * long as its last step took.
      */
-    public void rest(Shard shard, long stepBeganNanos, Runnable next) {
+    public void throttle(Shard shard, long stepBeganNanos, Runnable next) {
         if (copies.yields()) {
             shard.schedule(clock.nanos() - stepBeganNanos, next);
         } else {

@@ -11,30 +11,30 @@ public final class HandOvers {
     private final AtomicInteger open = new AtomicInteger();
 
     /** The stage of a graceful shutdown. */
-    public enum Leave {
+    public enum ShutdownStage {
         /** Not shutting down. */
-        NOT,
+        RUNNING,
         /** The shutdown is announced, and the process accepts no new primary roles. */
         ANNOUNCED,
         /** The process hands its primary roles over to any eligible member. */
-        GIVES_LEADS,
+        HANDING_OVER,
         /** The process also requests removal from its groups. */
-        WANTS_OUT
+        LEAVING_GROUPS
     }
 
-    private volatile Leave leave = Leave.NOT;
+    private volatile ShutdownStage leave = ShutdownStage.RUNNING;
 
     public HandOvers(int most) {
         this.most = most;
     }
 
     /** Advances the shutdown stage. */
-    public void leave(Leave next) {
+    public void leave(ShutdownStage next) {
         leave = next;
     }
 
     /** Whether the shutdown has reached this stage. */
-    public boolean isAt(Leave step) {
+    public boolean isAt(ShutdownStage step) {
         return leave.compareTo(step) >= 0;
     }
 

@@ -18,7 +18,7 @@ public final class LearnShare {
     /** The state for which the primaries were last counted. Many groups query the same one. */
     private @Nullable ControlState counted;
 
-    private int teachers;
+    private int sources;
 
     /**
      * @param bytesMax the total for all primaries
@@ -38,8 +38,8 @@ public final class LearnShare {
                     primaries.add(group.primary());
                 }
             }
-            teachers = Math.max(1, primaries.size());
+            sources = Math.max(1, primaries.size());
         }
-        return bytesMax / teachers;
+        return bytesMax / sources;
     }
 }

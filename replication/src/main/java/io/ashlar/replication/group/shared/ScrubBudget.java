@@ -11,7 +11,7 @@ import io.ashlar.replication.ScrubSettings;
  */
 public final class ScrubBudget {
     /** A scheduled scrub pauses for this multiple of each step's duration. */
-    private static final int REST_IN_BACKGROUND = 4;
+    private static final int BACKGROUND_DELAY_FACTOR = 4;
 
     private static final long SECOND = 1_000_000_000L;
 
@@ -46,11 +46,12 @@ public final class ScrubBudget {
      * @param tookNanos its duration
      * @return the delay before the next step
      */
-    public synchronized long restNanos(long nowNanos, long bytes, long tookNanos, boolean byHand) {
-        long rate = byHand ? settings.bytesPerSecondMax() : settings.bytesPerSecond();
+    public synchronized long delayNanos(
+            long nowNanos, long bytes, long tookNanos, boolean isManual) {
+        long rate = isManual ? settings.bytesPerSecondMax() : settings.bytesPerSecond();
         long from = freeNanos == Long.MIN_VALUE ? nowNanos : Math.max(freeNanos, nowNanos);
         freeNanos = from + bytes * SECOND / rate;
-        long rest = (byHand ? 1 : REST_IN_BACKGROUND) * tookNanos;
-        return Math.max(freeNanos - nowNanos, rest);
+        long delay = (isManual ? 1 : BACKGROUND_DELAY_FACTOR) * tookNanos;
+        return Math.max(freeNanos - nowNanos, delay);
     }
 }

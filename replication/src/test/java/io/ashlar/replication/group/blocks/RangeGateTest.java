@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RangeGateTest {
-    private final RangeGate gate = new RangeGate();
+    private final RangeLock gate = new RangeLock();
     private final List<String> passed = new ArrayList<>();
     private final ChunkId chunk = new ChunkId(new VolumeId(1), 1, 0);
 

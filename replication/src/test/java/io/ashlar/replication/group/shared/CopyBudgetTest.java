@@ -106,7 +106,7 @@ class CopyBudgetTest {
         int begun = 0;
         while (begun < 1_000 && budget.begin(ONE, MOST, PIECE, false, now)) {
             budget.end(ONE, PIECE);
-            budget.spare(PIECE);
+            budget.refund(PIECE);
             begun++;
         }
         assertThat(begun).isEqualTo(1_000);
@@ -146,19 +146,19 @@ class CopyBudgetTest {
         PgId first = new PgId(1, 1);
         PgId second = new PgId(1, 2);
         run(2 * SECOND, 0, 0);
-        budget.teaches(first, true, now);
-        assertThat(budget.mayTeach(second, now)).as("hosts are idle").isTrue();
+        budget.setHasLearners(first, true, now);
+        assertThat(budget.mayStartCatchUp(second, now)).as("hosts are idle").isTrue();
         run(10 * SECOND, 20, 2 * MILLI);
         run(3 * SECOND, 20, 10 * MILLI);
         assertThat(budget.yields()).isTrue();
-        budget.teaches(first, true, now);
-        assertThat(budget.mayTeach(second, now)).isFalse();
-        assertThat(budget.mayTeach(first, now)).as("its second learner").isTrue();
-        budget.teaches(first, false, now);
-        assertThat(budget.mayTeach(second, now)).isTrue();
-        budget.teaches(first, true, now);
-        run(CopyBudget.ALONE_NANOS, 20, 10 * MILLI);
-        assertThat(budget.mayTeach(second, now)).as("the first takes long").isTrue();
+        budget.setHasLearners(first, true, now);
+        assertThat(budget.mayStartCatchUp(second, now)).isFalse();
+        assertThat(budget.mayStartCatchUp(first, now)).as("its second learner").isTrue();
+        budget.setHasLearners(first, false, now);
+        assertThat(budget.mayStartCatchUp(second, now)).isTrue();
+        budget.setHasLearners(first, true, now);
+        run(CopyBudget.EXCLUSIVE_NANOS, 20, 10 * MILLI);
+        assertThat(budget.mayStartCatchUp(second, now)).as("the first takes long").isTrue();
     }
 
     /** An operator's other limits hold at once. */

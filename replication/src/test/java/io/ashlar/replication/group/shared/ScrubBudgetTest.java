@@ -26,21 +26,21 @@ class ScrubBudgetTest {
     /** Protects the rate: two scrubs together are no faster than one. */
     @Test
     void allPassesShareOneRate() {
-        assertThat(budget.restNanos(0, MIB, 0, false)).isEqualTo(125 * MILLI);
-        assertThat(budget.restNanos(0, MIB, 0, false)).isEqualTo(250 * MILLI);
-        assertThat(budget.restNanos(250 * MILLI, MIB, 0, false)).isEqualTo(125 * MILLI);
+        assertThat(budget.delayNanos(0, MIB, 0, false)).isEqualTo(125 * MILLI);
+        assertThat(budget.delayNanos(0, MIB, 0, false)).isEqualTo(250 * MILLI);
+        assertThat(budget.delayNanos(250 * MILLI, MIB, 0, false)).isEqualTo(125 * MILLI);
     }
 
     /** An operator who waits for it gets the full rate. */
     @Test
     void byHandItIsFaster() {
-        assertThat(budget.restNanos(0, 8 * MIB, 0, true)).isEqualTo(125 * MILLI);
+        assertThat(budget.delayNanos(0, 8 * MIB, 0, true)).isEqualTo(125 * MILLI);
     }
 
     /** Protects hosts: the longer a step took, the busier the disks, and the longer the rest. */
     @Test
     void restsLongerWhenDisksAreBusy() {
-        assertThat(budget.restNanos(0, 4096, 500 * MILLI, false)).isEqualTo(2_000 * MILLI);
-        assertThat(budget.restNanos(0, 4096, 500 * MILLI, true)).isEqualTo(500 * MILLI);
+        assertThat(budget.delayNanos(0, 4096, 500 * MILLI, false)).isEqualTo(2_000 * MILLI);
+        assertThat(budget.delayNanos(0, 4096, 500 * MILLI, true)).isEqualTo(500 * MILLI);
     }
 }

@@ -1,0 +1,255 @@
+package io.ashlar.chunkstore.rocks.index;
+
+import io.ashlar.chunkstore.rocks.db.Keys;
+import io.ashlar.chunkstore.rocks.db.Seal;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Clock;
+import io.ashlar.common.PgId;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Maps each block to the location of its contents. RocksDB has the whole index; this class caches
+ * recent units, so that most reads and writes need no lookup.
+ *
+ * <p>A commit's changes become visible to readers atomically, and stay cached until RocksDB has
+ * them, so a unit that is in neither does not exist. A reader that loads from RocksDB detects if
+ * the unit was changed and evicted meanwhile.
+ */
+public final class BlockIndex {
+    private static final String WHAT = "places of blocks";
+
+    /** A load that takes longer than this has probably read from the disk. */
+    private static final long SLOW_LOAD_NANOS = 60_000;
+
+    /** The share of slow loads is a moving average over about this many. */
+    private static final int LOADS_AVERAGED = 64;
+
+    /** Identifies a unit: 16 consecutive blocks of a chunk's layer. */
+    public record Key(PgId pg, ChunkId chunk, int unit) {
+        public byte[] bytes() {
+            return Keys.block(pg, chunk, unit * Unit.BLOCKS);
+        }
+
+        /** The generated hash code would collide for units of adjacent chunks. */
+        @Override
+        public int hashCode() {
+            return (chunk.hashCode() * 0x9E3779B9 + pg.hashCode()) * 0x85EBCA6B + unit;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Key key
+                    && unit == key.unit
+                    && chunk.equals(key.chunk)
+                    && pg.equals(key.pg);
+        }
+    }
+
+    private static final class Known {
+        final Unit unit;
+
+        /** The commit that last changed it, or 0 if it was only read. */
+        final long commit;
+
+        Known(Unit unit, long commit) {
+            this.unit = unit;
+            this.commit = commit;
+        }
+    }
+
+    private final RocksDB db;
+    private final ColumnFamilyHandle family;
+    private final ReadOptions readOptions;
+    private final PackedBlocks packed;
+    private final int unitsMax;
+    private final Clock clock;
+
+    /** From 0 to 1. Updated without a lock: a lost sample does not matter. */
+    private volatile double slowLoadShare;
+
+    /** The LRU cache, oldest first. Its monitor guards the fields below. */
+    private final LinkedHashMap<Key, Known> known = new LinkedHashMap<>(1024, 0.75f, true);
+
+    /** The newest commit that is visible to readers. */
+    private long published;
+
+    /** The newest commit that RocksDB has. */
+    private long stored;
+
+    /** The newest commit of which a unit was evicted. */
+    private long evicted;
+
+    /** A group that has been dropped, but not yet in RocksDB. */
+    private @Nullable PgId dropped;
+
+    /**
+     * @param unitsMax the cache size, which one commit or read may exceed
+     */
+    public BlockIndex(
+            RocksDB db,
+            ColumnFamilyHandle family,
+            ReadOptions readOptions,
+            PackedBlocks packed,
+            int unitsMax,
+            Clock clock) {
+        this.db = db;
+        this.family = family;
+        this.readOptions = readOptions;
+        this.packed = packed;
+        this.unitsMax = unitsMax;
+        this.clock = clock;
+    }
+
+    // ---- write thread
+
+    /** Returns a unit as of the newest commit. */
+    public Unit current(Key key) throws RocksDBException {
+        synchronized (known) {
+            Known found = known.get(key);
+            if (found != null) {
+                return found.unit;
+            }
+        }
+        return load(key); // only this thread changes it
+    }
+
+    /** Whether the unit has any block, as of the newest commit. */
+    public boolean isNamed(Key key) throws RocksDBException {
+        synchronized (known) {
+            Known found = known.get(key);
+            if (found != null && found.commit > 0) {
+                return !found.unit.isEmpty();
+            }
+        }
+        return db.get(family, readOptions, key.bytes()) != null;
+    }
+
+    /** Publishes a commit's units to readers. Returns the commit's number for {@link #onStored}. */
+    public long publish(Map<Key, Unit> changed) {
+        synchronized (known) {
+            published++;
+            changed.forEach((key, unit) -> known.put(key, new Known(unit, published)));
+            return published;
+        }
+    }
+
+    /** Publishes the drop of a group. */
+    public void publishDrop(PgId pg) {
+        synchronized (known) {
+            known.keySet().removeIf(key -> key.pg.equals(pg));
+            dropped = pg;
+            evicted = ++published;
+        }
+    }
+
+    // ---- any thread
+
+    /**
+     * Records that RocksDB has all commits up to this one. A drop is applied alone and immediately.
+     */
+    void onStored(long commit) {
+        synchronized (known) {
+            if (dropped != null) {
+                dropped = null;
+                evicted = ++published; // units loaded from RocksDB so far may be stale
+            }
+            stored = commit;
+            evict();
+        }
+    }
+
+    private void evict() {
+        Iterator<Known> oldest = known.values().iterator();
+        while (known.size() > unitsMax) {
+            Known next = oldest.next();
+            if (next.commit > stored) {
+                break;
+            }
+            evicted = Math.max(evicted, next.commit);
+            oldest.remove();
+        }
+    }
+
+    /** Whether a considerable part of the recent loads waited for the disk. */
+    public boolean areLoadsSlow() {
+        return slowLoadShare > 0.25;
+    }
+
+    /** Whether the unit of the range's first block is in memory. */
+    public boolean isCached(PgId pg, BlockRange range) {
+        Key key = new Key(pg, range.chunk(), range.first() / Unit.BLOCKS);
+        synchronized (known) {
+            return known.containsKey(key);
+        }
+    }
+
+    /** Returns the units that a range touches, in order, all as of one commit. */
+    public List<Unit> find(PgId pg, BlockRange range) throws RocksDBException {
+        int first = range.first() / Unit.BLOCKS;
+        int count = (range.end() - 1) / Unit.BLOCKS - first + 1;
+        Map<Key, Unit> loaded = Map.of();
+        long asOf = 0;
+        while (true) {
+            List<Key> missing = new ArrayList<>();
+            synchronized (known) {
+                if (evicted <= asOf) {
+                    // Otherwise one of them may have changed since it was loaded.
+                    loaded.forEach((key, unit) -> known.putIfAbsent(key, new Known(unit, 0)));
+                }
+                List<Unit> units = new ArrayList<>(count);
+                for (int i = 0; i < count; i++) {
+                    Key key = new Key(pg, range.chunk(), first + i);
+                    Known found = known.get(key);
+                    if (found != null) {
+                        units.add(found.unit);
+                    } else if (pg.equals(dropped)) {
+                        units.add(Unit.EMPTY);
+                    } else {
+                        missing.add(key);
+                    }
+                }
+                if (missing.isEmpty()) {
+                    evict();
+                    return units;
+                }
+                asOf = published;
+            }
+            loaded = new LinkedHashMap<>();
+            for (Key key : missing) {
+                loaded.put(key, load(key));
+            }
+        }
+    }
+
+    private Unit load(Key key) throws RocksDBException {
+        byte[] bytes = key.bytes();
+        long begun = clock.nanos();
+        byte @Nullable [] value = db.get(family, readOptions, bytes);
+        int sample = clock.nanos() - begun > SLOW_LOAD_NANOS ? 1 : 0;
+        double share = slowLoadShare;
+        slowLoadShare = share + (sample - share) / LOADS_AVERAGED;
+        return value == null
+                ? packed.unindexed(key.pg, key.chunk, key.unit * Unit.BLOCKS)
+                : Unit.decode(Seal.open(WHAT, bytes, value));
+    }
+
+    /** Encodes a unit as the value for a key. */
+    public static byte[] value(byte[] key, Unit unit) {
+        return Seal.close(key, unit.encode());
+    }
+
+    /** Decodes a unit from its RocksDB key and value. */
+    public static Unit unit(byte[] key, byte[] value) {
+        return Unit.decode(Seal.open(WHAT, key, value));
+    }
+}

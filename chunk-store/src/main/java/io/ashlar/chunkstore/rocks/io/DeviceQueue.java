@@ -1,0 +1,283 @@
+package io.ashlar.chunkstore.rocks.io;
+
+import io.ashlar.chunkstore.QueueActivity;
+import io.ashlar.chunkstore.queue.Request;
+import io.ashlar.chunkstore.queue.RequestQueue;
+import io.ashlar.common.Check;
+import io.ashlar.common.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * The blocking queue of a device's threads, ordered by {@link RequestQueue}. Reads and writes are
+ * each limited in count and bytes. Callers admit I/O by credits, so a full queue is an invariant
+ * violation.
+ */
+public final class DeviceQueue {
+    /** A batch of reads ends with the request that reaches this size. */
+    private static final long READ_BATCH_BYTES = 512 << 10;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final RequestQueue<PendingRead, PendingWrite> requests;
+    private final Clock clock;
+    private final Kind reads;
+    private final Kind writes;
+
+    /** The state of the reads or of the writes. Guarded by the lock. */
+    private final class Kind {
+        final String name;
+        final int pendingMax;
+        final long bytesMax;
+        final Condition changed = lock.newCondition();
+        boolean isClosed;
+        boolean isWaking;
+        int waiting;
+        long bytes;
+        long taken;
+        long submissions;
+
+        /** The integral of the queue length over time, up to {@link #changedNanos}. */
+        long waitNanos;
+
+        long changedNanos = clock.nanos();
+
+        Kind(String name, int pendingMax, long bytesMax) {
+            this.name = name;
+            this.pendingMax = pendingMax;
+            this.bytesMax = bytesMax;
+        }
+
+        void add(Request request, long now) {
+            Check.invariant(
+                    waiting < pendingMax && bytes + request.bytes() <= bytesMax,
+                    "%s: %s waiting with %s bytes, limits are %s and %s: credits do not bound them",
+                    name,
+                    waiting,
+                    bytes,
+                    pendingMax,
+                    bytesMax);
+            noteWaits(now);
+            waiting++;
+            bytes += request.bytes();
+            wake();
+        }
+
+        /** Wakes one thread at a time: it takes a batch, and wakes the next if requests remain. */
+        void wake() {
+            if (!isWaking && lock.hasWaiters(changed)) {
+                isWaking = true;
+                changed.signal();
+            }
+        }
+
+        private void remove(List<? extends Request> gone, long now) {
+            noteWaits(now);
+            bytes -= bytesOf(gone);
+            waiting -= gone.size();
+            taken += gone.size();
+            submissions++;
+        }
+
+        /** Must be called before the queue length changes. */
+        private void noteWaits(long now) {
+            waitNanos += waiting * (now - changedNanos);
+            changedNanos = now;
+        }
+
+        /** Waits until {@code take} yields requests, or the queue is closed and empty. */
+        void await(List<? extends Request> next, LongUnaryOperator take) {
+            while (waiting > 0 || !isClosed) {
+                long now = clock.nanos();
+                long left = take.applyAsLong(now);
+                if (left == 0) {
+                    remove(next, now);
+                    return;
+                }
+                if (left == RequestQueue.LATER) {
+                    changed.awaitUninterruptibly();
+                } else {
+                    sleep(left);
+                }
+                isWaking = false;
+            }
+        }
+
+        private void sleep(long nanos) {
+            try {
+                changed.awaitNanos(nanos);
+            } catch (InterruptedException e) {
+                // These threads are never interrupted. If one is, it just polls again.
+            }
+        }
+
+        QueueActivity activity() {
+            noteWaits(clock.nanos());
+            return new QueueActivity(waiting, taken, submissions, waitNanos);
+        }
+    }
+
+    public DeviceQueue(
+            String name,
+            RequestQueue<PendingRead, PendingWrite> requests,
+            int pendingMax,
+            long bytesMax,
+            Clock clock) {
+        this.requests = requests;
+        this.clock = clock;
+        this.reads = new Kind("reads of " + name, pendingMax, bytesMax);
+        this.writes = new Kind("writes of " + name, pendingMax, bytesMax);
+    }
+
+    /** Queues a read. Returns false if the queue is closed; the caller must then complete it. */
+    public boolean offer(PendingRead read) {
+        lock.lock();
+        try {
+            if (!reads.isClosed) {
+                reads.add(read, clock.nanos());
+                requests.addRead(read);
+            }
+            return !reads.isClosed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Queues a write. Returns false if the queue is closed. */
+    public boolean offer(PendingWrite write) {
+        lock.lock();
+        try {
+            if (!writes.isClosed) {
+                long now = clock.nanos();
+                writes.add(write, now);
+                requests.addWrite(write, now);
+            }
+            return !writes.isClosed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits for a batch of reads. Each element holds adjacent reads, which go to the disk as one.
+     * Only the last can be one that is not {@link PendingRead#isBatched}. Empty when the device is
+     * closed.
+     *
+     * @param batch the previous, completed batch on entry; the next one on return
+     */
+    void nextReads(List<List<PendingRead>> batch, int countMax) {
+        lock.lock();
+        try {
+            for (int i = 0; i < batch.size(); i++) {
+                requests.onRead();
+            }
+            if (!batch.isEmpty() && writes.waiting > 0 && requests.isIdleOfReads()) {
+                writes.changed.signal();
+            }
+            batch.clear();
+            List<PendingRead> first = new ArrayList<>(1);
+            reads.await(first, now -> requests.takeReads(first, now));
+            if (!first.isEmpty()) {
+                batch.add(first);
+                takeMoreReads(batch, countMax, reads.bytes + bytesOf(first));
+            }
+            if (reads.waiting > 0) {
+                reads.wake();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void takeMoreReads(List<List<PendingRead>> batch, int countMax, long waitingBytes) {
+        long now = clock.nanos();
+        while (reads.waiting > 0
+                && batch.size() < countMax
+                && waitingBytes - reads.bytes < READ_BATCH_BYTES
+                && batch.getLast().getFirst().isBatched()) {
+            List<PendingRead> next = new ArrayList<>(1);
+            if (requests.takeReads(next, now) != 0) {
+                return;
+            }
+            reads.remove(next, now);
+            batch.add(next);
+        }
+    }
+
+    private static long bytesOf(List<? extends Request> requests) {
+        long bytes = 0;
+        for (Request request : requests) {
+            bytes += request.bytes();
+        }
+        return bytes;
+    }
+
+    /**
+     * Completes the previous commit's writes and waits for the next. Returns none once the device
+     * is closed.
+     *
+     * @param next must be empty
+     */
+    void nextWrites(List<PendingWrite> next) {
+        lock.lock();
+        try {
+            requests.onWritten(clock.nanos());
+            if (reads.waiting > 0) {
+                reads.wake();
+            }
+            writes.await(next, now -> requests.takeWrites(next, now));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public QueueActivity reads() {
+        lock.lock();
+        try {
+            return reads.activity();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public QueueActivity writes() {
+        lock.lock();
+        try {
+            return writes.activity();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the bytes of queued writes. */
+    public long writeBytes() {
+        lock.lock();
+        try {
+            return writes.bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Rejects further writes. Queued ones are still dispatched. */
+    public void closeWrites() {
+        close(writes);
+    }
+
+    /** Rejects further reads. Queued ones are still dispatched. */
+    void closeReads() {
+        close(reads);
+    }
+
+    private void close(Kind kind) {
+        lock.lock();
+        try {
+            kind.isClosed = true;
+            kind.changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.ashlar.chunkstore.rocks.io;
+
+import io.ashlar.chunkstore.journal.PayloadStore;
+import io.ashlar.chunkstore.rocks.index.Checkpoints;
+import io.ashlar.chunkstore.rocks.space.SpaceGauge;
+import io.ashlar.common.PgId;
+import java.io.IOException;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Decides whether there is space for a write, before any of it is applied. Owned by the write
+ * thread.
+ *
+ * <ul>
+ *   <li>Writes without contents (trims, drops, log and state changes) need only space in the
+ *       journal, which is preallocated. So deletions work on a full file system.
+ *   <li>Log entries with contents also need pages. Primaries stop sending them when the device is
+ *       not writable; what still arrives was in flight or reconciles a group, and refusing it would
+ *       take the replica out of service.
+ *   <li>Copies must also leave the reserve and the spare pages untouched.
+ * </ul>
+ */
+public final class WriteAdmission {
+    enum Decision {
+        ACCEPT,
+        ACCEPT_COMPRESSED,
+        /** It does not fit in the journal together with the commit's earlier writes. */
+        NEXT_COMMIT,
+        REFUSE
+    }
+
+    /**
+     * Writes with data leave {@code 1 / CONTENTS_HEADROOM_PART} of the maximum record size free for
+     * deletions.
+     */
+    private static final int CONTENTS_HEADROOM_PART = 4;
+
+    /** Other writes leave {@code 1 / HEADROOM_PART} free for group drops, which free the most. */
+    private static final int HEADROOM_PART = 32;
+
+    private final PayloadStore payloads;
+    private final SpaceGauge gauge;
+    private final Checkpoints checkpoints;
+    private final IntPredicate compressedPools;
+
+    /** Groups of which a log entry was rejected. Later ones are too, so that no log has a gap. */
+    private final Set<PgId> withGap;
+
+    public WriteAdmission(
+            PayloadStore payloads,
+            SpaceGauge gauge,
+            Checkpoints checkpoints,
+            IntPredicate compressedPools,
+            Set<PgId> withGap) {
+        this.payloads = payloads;
+        this.gauge = gauge;
+        this.checkpoints = checkpoints;
+        this.compressedPools = compressedPools;
+        this.withGap = withGap;
+    }
+
+    /**
+     * May wait for a checkpoint if the write is the first of its commit.
+     *
+     * @param commitBytes the index batch size of the commit's earlier writes
+     */
+    Decision decide(PendingWrite write, boolean isFirst, int commitBytes)
+            throws RocksDBException, IOException {
+        PgId pg = write.group();
+        if (write.appends() && withGap.contains(pg)) {
+            return Decision.REFUSE;
+        }
+        boolean isCompressed =
+                pg != null
+                        && !write.frees()
+                        && compressedPools.test(pg.pool())
+                        && gauge.hasSpaceForCompressed(write.bytes());
+        int journalBytes = journalBytes(write, isCompressed, commitBytes);
+        if (!isFirst && !payloads.fits(journalBytes)) {
+            return Decision.NEXT_COMMIT;
+        }
+        if (!checkpoints.awaitJournalSpace(journalBytes)
+                || !(write.frees() || hasPagesFor(write))) {
+            if (pg != null && write.appends()) {
+                withGap.add(pg);
+            }
+            return Decision.REFUSE;
+        }
+        if (write.drops()) {
+            withGap.remove(pg);
+        }
+        gauge.onAccepted(write.bytes(), isCompressed);
+        return isCompressed ? Decision.ACCEPT_COMPRESSED : Decision.ACCEPT;
+    }
+
+    private int journalBytes(PendingWrite write, boolean isCompressed, int commitBytes) {
+        int recordMax = payloads.recordBytesMax();
+        int headroom = recordMax / (write.frees() ? HEADROOM_PART : CONTENTS_HEADROOM_PART);
+        long bytes = commitBytes + write.indexBytesMax() + (isCompressed ? write.bytes() : 0);
+        bytes += write.drops() ? 0 : headroom;
+        return (int) Math.min(bytes, recordMax - payloads.recordBytes());
+    }
+
+    private boolean hasPagesFor(PendingWrite write) throws IOException {
+        if (!write.appends() && !gauge.hasSpaceFor(write.bytes())) {
+            return false;
+        }
+        int withSpare = write.blocks() + (int) (gauge.spareBytes() / PayloadStore.BLOCK_BYTES);
+        if (payloads.freeBytes() < (long) withSpare * PayloadStore.BLOCK_BYTES
+                && !payloads.ensure(withSpare)) {
+            gauge.refresh(); // so that primaries learn at once that the device is full
+            if (!write.appends()) {
+                return false;
+            }
+        }
+        return payloads.ensure(write.blocks());
+    }
+}

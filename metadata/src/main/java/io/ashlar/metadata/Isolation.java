@@ -1,0 +1,47 @@
+package io.ashlar.metadata;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.Collection;
+import java.util.function.Predicate;
+
+/**
+ * Detects that a node is <em>isolated</em>: it receives from no majority of the voters, so the
+ * failures that it observes are more likely its own. An isolated node removes no members, requests
+ * no takeover and moves no volume. It also reports its state to the others, which then treat it as
+ * unresponsive although they receive from it. Otherwise a node that can send but not receive would
+ * keep its groups and volumes, unreachable, and remove the healthy members.
+ *
+ * <p>If no node receives from a majority, nothing can be committed anyway. Safety does not depend
+ * on this class.
+ */
+public final class Isolation {
+    private Isolation() {}
+
+    /**
+     * Whether a node is isolated.
+     *
+     * @param voters as far as known; with none, no node is isolated
+     * @param hears whether a node has responded to this one recently
+     */
+    public static boolean isIsolated(
+            Collection<NodeId> voters, NodeId self, Predicate<NodeId> hears) {
+        long heard = voters.stream().filter(node -> node.equals(self) || hears.test(node)).count();
+        return 2 * heard <= voters.size() && !voters.isEmpty();
+    }
+
+    /** As above, judging each node by its registered process. */
+    public static boolean isIsolated(
+            MetadataClient metadata, NodeId self, Predicate<ProcessId> hears) {
+        ControlState state = metadata.state();
+        return isIsolated(
+                metadata.voters(),
+                self,
+                node -> {
+                    NodeRecord record = state.nodes().get(node);
+                    return record != null && hears.test(record.process());
+                });
+    }
+}

@@ -1,0 +1,306 @@
+package io.ashlar.metadata.healing;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.healing.HealingRules.Rule;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.JobRecord.State;
+import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.NodeRecord.AdminState;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Starts automatic jobs, and updates the progress and state of all jobs. A job's remaining work is
+ * derived from the control state, so the next leader computes the same.
+ */
+final class JobController {
+    /** A running job's new state, remaining work and note. */
+    private record Progress(State state, long left, String note) {
+        static Progress running(long left, String note) {
+            return new Progress(State.RUNNING, left, note);
+        }
+    }
+
+    private final Situation situation;
+    private final ControlState state;
+    private final int unevenGroups;
+    private final Predicate<NodeId> votes;
+    private final JobStamp stamp;
+    private final List<Command> commands = new ArrayList<>();
+
+    private JobController(
+            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
+        this.situation = situation;
+        this.state = situation.state();
+        this.unevenGroups = unevenGroups;
+        this.votes = votes;
+        this.stamp = stamp;
+    }
+
+    /**
+     * Runs one pass.
+     *
+     * @param unevenGroups groups that should move only for balance
+     */
+    static List<Command> step(
+            Situation situation, int unevenGroups, Predicate<NodeId> votes, JobStamp stamp) {
+        JobController keeper = new JobController(situation, unevenGroups, votes, stamp);
+        situation.state().jobs().open().forEach(keeper::advance);
+        keeper.beginRebuilds();
+        keeper.beginRebalance();
+        return keeper.commands;
+    }
+
+    // ---- starting jobs
+
+    private void beginRebuilds() {
+        for (NodeId id : situation.away()) {
+            NodeRecord node = state.nodes().get(id);
+            if (node == null
+                    || situation.leaving().contains(id)
+                    || wasRebuilt(node)
+                    || held(id) == 0) {
+                continue;
+            }
+            JobKind kind = new JobKind.Rebuild(node.process());
+            if (state.jobs().openLike(kind).isEmpty()) {
+                commands.add(new Command.StartJob(kind, stamp));
+            }
+        }
+    }
+
+    /** A process is rebuilt at most once, whether that finished or an operator cancelled it. */
+    private boolean wasRebuilt(NodeRecord node) {
+        return Situation.lastRebuild(state, node)
+                .map(last -> last.state() != State.CANCELLED || isUnwanted(last))
+                .orElse(false);
+    }
+
+    /** A rebuild cancelled by the node's return may start again. */
+    private boolean isUnwanted(JobRecord cancelled) {
+        JobStamp ended = cancelled.ended();
+        return ended != null && ended.byOperator() && cancelHolds();
+    }
+
+    private boolean cancelHolds() {
+        return situation.rules().has(Rule.CANCEL_HOLDS);
+    }
+
+    private void beginRebalance() {
+        JobKind.Rebalance kind = new JobKind.Rebalance(layout(situation));
+        if (unevenGroups == 0
+                || !state.settings().rebalances()
+                || state.jobs().openLike(kind).isPresent()
+                || wasCancelled(kind)) {
+            return;
+        }
+        commands.add(new Command.StartJob(kind, stamp));
+    }
+
+    private boolean wasCancelled(JobKind.Rebalance kind) {
+        return state.jobs().all().values().stream()
+                .filter(job -> job.kind().equals(kind))
+                .reduce((_, later) -> later)
+                .map(last -> last.state() == State.CANCELLED && cancelHolds())
+                .orElse(false);
+    }
+
+    /**
+     * A hash of everything that the balance depends on: the nodes and pools, as the planner sees
+     * them. It is the same on every leader.
+     */
+    static long layout(Situation situation) {
+        long sum = 17;
+        for (NodeRecord node : situation.state().nodes().values()) {
+            sum = sum * 31 + node.id().value();
+            sum = sum * 31 + node.failureDomain().hashCode();
+            sum = sum * 31 + node.devices().size();
+            sum = sum * 31 + node.weight();
+            sum = sum * 31 + (node.adminState() == AdminState.ACTIVE ? 1 : 0);
+            sum = sum * 31 + (situation.leaving().contains(node.id()) ? 1 : 0);
+        }
+        return sum * 31 + situation.state().placementGroups().size();
+    }
+
+    // ---- advancing
+
+    private void advance(JobRecord job) {
+        if (!job.isRunning()) {
+            cancelIfObsolete(job);
+            return;
+        }
+        Progress judgement =
+                switch (job.kind()) {
+                    case JobKind.Drain(var node) -> drain(node);
+                    case JobKind.Rebuild(var process) -> rebuild(process);
+                    case JobKind.Rebalance _ -> rebalance();
+                    case JobKind.Scrub scrub -> scrub(job, scrub);
+                    case JobKind.Flatten(var volume, long since) -> flatten(job, volume, since);
+                    case JobKind.MovePool move -> movePool(job, move);
+                };
+        submit(job, judgement);
+    }
+
+    /** Cancels a paused job that has become obsolete. */
+    private void cancelIfObsolete(JobRecord job) {
+        Progress judgement =
+                switch (job.kind()) {
+                    case JobKind.Drain(var node) when !state.nodes().containsKey(node) ->
+                            drain(node);
+                    case JobKind.Rebuild(var process) -> rebuild(process);
+                    default -> null;
+                };
+        if (judgement != null && judgement.state == State.CANCELLED) {
+            commands.add(new Command.ChangeJob(job.id(), Command.ChangeJob.Wish.CANCEL, stamp));
+        }
+    }
+
+    private void submit(JobRecord job, Progress judgement) {
+        boolean goesByGroup = job.kind().isPerGroup();
+        long total = goesByGroup ? job.total() : Math.max(job.total(), judgement.left);
+        long done = goesByGroup ? job.done() : total - judgement.left;
+        String note =
+                judgement.note.length() <= Limits.NOTE_MAX
+                        ? judgement.note
+                        : judgement.note.substring(0, Limits.NOTE_MAX);
+        if (judgement.state != job.state()
+                || done != job.done()
+                || total != job.total()
+                || !note.equals(job.note())) {
+            commands.add(
+                    new Command.AdvanceJob(
+                            job.id(), job.index(), judgement.state, done, total, note, stamp));
+        }
+    }
+
+    private long held(NodeId node) {
+        return state.placementGroups().values().stream()
+                .filter(group -> Situation.holds(group, node))
+                .count();
+    }
+
+    private Progress drain(NodeId node) {
+        if (!state.nodes().containsKey(node)) {
+            return new Progress(State.CANCELLED, 0, "the node was removed");
+        }
+        long left = held(node);
+        long volumes =
+                state.volumes().values().stream()
+                        .filter(volume -> volume.owner().node().equals(node))
+                        .count();
+        if (left == 0 && (volumes == 0 || !situation.rules().has(Rule.DRAIN_ALL))) {
+            return votes.test(node)
+                    ? Progress.running(0, "its vote has yet to move to another node that is up")
+                    : new Progress(State.DONE, 0, "");
+        }
+        String obstacle = situation.obstacle(node);
+        if (obstacle != null) {
+            return Progress.running(left, obstacle + ", or cancel this");
+        }
+        if (left == 0) {
+            return Progress.running(0, "it owns " + volumes + " volumes yet");
+        }
+        return Progress.running(left, "");
+    }
+
+    private Progress rebuild(ProcessId process) {
+        NodeId id = process.node();
+        NodeRecord node = state.nodes().get(id);
+        if (node == null) {
+            return new Progress(State.CANCELLED, 0, "the node was removed");
+        }
+        long held = held(id);
+        boolean isBack = situation.back().contains(id) && situation.rules().has(Rule.SILENT_ONLY);
+        if (!node.process().equals(process) || isBack) {
+            return new Progress(
+                    State.CANCELLED,
+                    held,
+                    "the node is back, and " + held + " groups stay planned for it");
+        }
+        long underWay =
+                state.placementGroups().values().stream()
+                        .filter(group -> !Situation.holds(group, id) && situation.isUnderWay(group))
+                        .count();
+        if (held + underWay == 0) {
+            return new Progress(State.DONE, 0, "");
+        }
+        String obstacle = situation.obstacle(id);
+        return Progress.running(
+                held + underWay, obstacle == null ? "" : obstacle + ", or start this one");
+    }
+
+    private Progress rebalance() {
+        long left =
+                unevenGroups
+                        + state.placementGroups().values().stream()
+                                .filter(situation::isUnderWay)
+                                .count();
+        return left == 0 ? new Progress(State.DONE, 0, "") : Progress.running(left, "");
+    }
+
+    private Progress scrub(JobRecord job, JobKind.Scrub scrub) {
+        if (scrub.volume().isPresent() && !state.volumes().containsKey(scrub.volume().get())) {
+            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+        }
+        return byGroup(job);
+    }
+
+    private Progress flatten(JobRecord job, VolumeId id, long since) {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume == null || volume.isTrashed()) {
+            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+        }
+        if (volume.layers().since() != since) {
+            return new Progress(State.FAILED, job.left().size(), "the volume was rolled back");
+        }
+        return byGroup(job);
+    }
+
+    private Progress movePool(JobRecord job, JobKind.MovePool move) {
+        VolumeRecord volume = state.volumes().get(move.volume());
+        if (volume == null || volume.isTrashed()) {
+            return new Progress(State.FAILED, job.left().size(), "the volume was deleted");
+        }
+        if (volume.pool() == move.pool()) {
+            return new Progress(State.DONE, 0, "");
+        }
+        if (move.copied() != 0 && volume.layers().readable(move.copied()) == null) {
+            return new Progress(
+                    State.FAILED, job.left().size(), "what was copied is gone; start it again");
+        }
+        return job.left().isEmpty() ? Progress.running(0, "") : byGroup(job);
+    }
+
+    private Progress byGroup(JobRecord job) {
+        if (job.left().isEmpty()) {
+            return new Progress(State.DONE, 0, "");
+        }
+        SortedMap<NodeId, Integer> silent = new TreeMap<>();
+        for (PgConfig group : state.placementGroups().values()) {
+            if (job.left().contains(group.id()) && situation.silent().contains(group.primary())) {
+                silent.merge(group.primary(), 1, Integer::sum);
+            }
+        }
+        int waiting = silent.values().stream().mapToInt(Integer::intValue).sum();
+        if (waiting == job.left().size() && !situation.rules().has(Rule.SCRUB_ALL)) {
+            return new Progress(State.DONE, 0, "");
+        }
+        String note =
+                silent.isEmpty()
+                        ? ""
+                        : "waits for the primaries of groups on silent nodes: " + silent;
+        return Progress.running(job.left().size(), note);
+    }
+}

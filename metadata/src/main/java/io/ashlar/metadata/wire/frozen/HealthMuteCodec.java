@@ -1,0 +1,45 @@
+package io.ashlar.metadata.wire.frozen;
+
+import io.ashlar.common.Wire;
+import io.ashlar.metadata.state.HealthMute;
+import io.ashlar.metadata.state.Limits;
+import io.netty.buffer.ByteBuf;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Mutes of health conditions, within commands and snapshots.
+ *
+ * <pre>
+ * mute     code, text; subject, text; until, 8
+ * mutes    count, 4; then each
+ * </pre>
+ */
+final class HealthMuteCodec {
+    private static final int MUTE_BYTES_MIN = 12;
+
+    private HealthMuteCodec() {}
+
+    static void write(ByteBuf out, HealthMute mute) {
+        Fields.writeText(out, mute.code());
+        Fields.writeText(out, mute.subject());
+        out.writeLong(mute.untilMillis());
+    }
+
+    static HealthMute read(ByteBuf in) {
+        return new HealthMute(Fields.readText(in), Fields.readText(in), Wire.readLong(in));
+    }
+
+    static void writeAll(ByteBuf out, List<HealthMute> mutes) {
+        out.writeInt(mutes.size());
+        mutes.forEach(mute -> write(out, mute));
+    }
+
+    static List<HealthMute> readAll(ByteBuf in) {
+        List<HealthMute> mutes = new ArrayList<>();
+        for (int i = Wire.readCount(in, Limits.HEALTH_MUTES_MAX, MUTE_BYTES_MIN); i > 0; i--) {
+            mutes.add(read(in));
+        }
+        return mutes;
+    }
+}

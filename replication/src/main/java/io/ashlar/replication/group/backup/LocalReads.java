@@ -1,0 +1,280 @@
+package io.ashlar.replication.group.backup;
+
+import io.ashlar.chunkstore.BlockCipher;
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.StageTimes;
+import io.ashlar.common.StageTimes.Span;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PeerTransport.Lane;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.primary.ReadLeases;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.PartBlocks;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.wire.GroupMessage;
+import io.ashlar.replication.wire.GroupMessage.ReadLeaseGrant;
+import io.ashlar.replication.wire.GroupMessage.ReadLeaseRequest;
+import io.ashlar.replication.wire.GroupMessage.Recall;
+import io.ashlar.replication.wire.GroupMessage.Returned;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves reads from a backup's own store while it holds a read lease from its primary (see {@link
+ * ReadLeases}). The backup then has every acknowledged write, so a block without an uncommitted
+ * entry contains the last acknowledged write. All other reads are forwarded to the primary: blocks
+ * that are being written, are corrupt, or come from an older layer. Owned by the group's shard.
+ */
+public final class LocalReads {
+    /** A read lease is renewed after {@code 1 / RENEWAL_PART} of its duration. */
+    private static final int RENEWAL_PART = 2;
+
+    /** How many times per lease duration an unanswered lease request is retried. */
+    private static final int REQUESTS_PER_LEASE = 8;
+
+    /** A slower read is forwarded to the primary, since the local disk may be hung. */
+    private static final long TIMEOUT_NANOS = 200_000_000L;
+
+    /** How long local reads are suspended after such a timeout. */
+    private static final long SUSPEND_NANOS = 1_000_000_000L;
+
+    /** An in-flight local read. */
+    private final class Attempt {
+        final PgRequest.Read read;
+        final Consumer<Optional<PgReply>> answer;
+        final long beganNanos;
+        boolean isComplete;
+
+        Attempt(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
+            this.read = read;
+            this.answer = answer;
+            this.beganNanos = environment.clock().nanos();
+            environment.copies().requestBegan();
+        }
+
+        /** Completes the read. A null reply forwards it to the primary. */
+        void end(@Nullable PgReply reply) {
+            if (isComplete) {
+                return;
+            }
+            isComplete = true;
+            if (reply == null) {
+                environment.copies().requestDropped();
+            } else {
+                long nanos = environment.clock().nanos() - beganNanos;
+                environment.copies().requestEnded(true, nanos);
+                StageTimes stages = environment.counters().stages;
+                stages.add(read.volume(), true, Span.GROUP, nanos);
+                stages.add(read.volume(), true, Span.DEVICE, nanos);
+                environment.counters().reads.increment();
+                environment.counters().readBytes.add(read.length());
+            }
+            answer.accept(Optional.ofNullable(reply));
+        }
+    }
+
+    /**
+     * A read lease.
+     *
+     * @param term the term that granted it; a promise to another term invalidates it
+     * @param fromNanos when it was requested, which is when its duration starts
+     */
+    private record ReadLease(Follower.FollowedTerm term, long fromNanos) {}
+
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final Replica replica;
+    private final Follower follower;
+    private final long readLeaseNanos;
+    private final ArrayDeque<Attempt> attempts = new ArrayDeque<>();
+    private boolean isSlow;
+    private long slowNanos;
+    private @Nullable ReadLease lease;
+    private Follower.@Nullable FollowedTerm requestedFrom;
+    private long requestedNanos;
+
+    /** Leases requested before this time have been recalled. */
+    private long recalledNanos;
+
+    public LocalReads(
+            GroupContext group, GroupEnvironment environment, Replica replica, Follower follower) {
+        this.group = group;
+        this.environment = environment;
+        this.replica = replica;
+        this.follower = follower;
+        this.readLeaseNanos = environment.settings().readLeaseNanos();
+        this.recalledNanos = environment.clock().nanos() - 1;
+    }
+
+    /** Whether a valid read lease is held. */
+    public boolean mayRead() {
+        ReadLease present = lease;
+        return present != null
+                && present.term == follower.followed()
+                && replica.failure() == null
+                && environment.clock().nanos() - present.fromNanos < readLeaseNanos;
+    }
+
+    /** Serves a read. An empty result means that it must be forwarded to the primary. */
+    public void read(PgRequest.Read read, Consumer<Optional<PgReply>> answer) {
+        renewLease();
+        Attempt attempt = new Attempt(read, answer);
+        Follower.FollowedTerm term = follower.followed();
+        BlockRange range = PartBlocks.of(read.chunk(), read.offset(), read.length());
+        BlockCipher cipher = mayRead() ? cipher(read, range) : null;
+        if (cipher == null || isUndecided(range) || isSuspended(attempt.beganNanos)) {
+            attempt.end(null);
+            return;
+        }
+        attempts.addLast(attempt);
+        replica.read(
+                range,
+                result -> {
+                    if (result instanceof ReadResult.Corrupt damage) {
+                        requestRepair(range, damage);
+                    }
+                    boolean holds =
+                            !environment.rules().has(Rule.NEAR_CHECK)
+                                    || (term == follower.followed()
+                                            && mayRead()
+                                            && cipher(read, range) != null
+                                            && !isUndecided(range));
+                    Blocks blocks = holds ? completeBlocks(read, result) : null;
+                    attempt.end(
+                            blocks == null
+                                    ? null
+                                    : PartBlocks.reply(
+                                            read.offset(),
+                                            read.length(),
+                                            range,
+                                            cipher.open(range, blocks)));
+                    forgetEnded();
+                });
+    }
+
+    /**
+     * Reports the corruption. The primary serves the read from its own replica and would not detect
+     * it.
+     */
+    private void requestRepair(BlockRange range, ReadResult.Corrupt damage) {
+        group.recordCorruption(replica.device().id(), damage);
+        Follower.FollowedTerm term = follower.followed();
+        if (term != null) {
+            send(
+                    term.primary,
+                    GroupMessage.Fetch.repairRequest(group.id(), term.primaryEpoch, range));
+        }
+    }
+
+    private void forgetEnded() {
+        while (!attempts.isEmpty() && attempts.getFirst().isComplete) {
+            attempts.removeFirst();
+        }
+    }
+
+    private boolean isSuspended(long nowNanos) {
+        isSlow = isSlow && nowNanos - slowNanos < SUSPEND_NANOS;
+        return isSlow;
+    }
+
+    /** Forwards reads that have timed out. */
+    public void onTick(long nowNanos) {
+        while (!attempts.isEmpty() && nowNanos - attempts.getFirst().beganNanos > TIMEOUT_NANOS) {
+            isSlow = true;
+            slowNanos = nowNanos;
+            attempts.removeFirst().end(null);
+            forgetEnded();
+        }
+    }
+
+    public boolean isIdle() {
+        return attempts.isEmpty();
+    }
+
+    private boolean isUndecided(BlockRange range) {
+        return environment.rules().has(Rule.NEAR_DECIDED) && replica.isUncommitted(range);
+    }
+
+    /**
+     * Returns the volume's cipher, or null unless the read is from the current owner and for the
+     * newest layer.
+     */
+    private @Nullable BlockCipher cipher(PgRequest.Read read, BlockRange range) {
+        VolumeRecord volume = group.view().volumes().get(read.volume());
+        return volume != null
+                        && read.accessEpoch() >= volume.accessEpoch()
+                        && read.chunk().layer() == volume.layer()
+                        && range.end() <= volume.chunkBytes() / Sizes.BLOCK_BYTES
+                        && group.holds(volume, read.chunk().index())
+                ? environment.ciphers().of(volume)
+                : null;
+    }
+
+    /** Returns null if a block is corrupt or must be read from an older layer. */
+    private @Nullable Blocks completeBlocks(PgRequest.Read read, ReadResult result) {
+        if (!(result instanceof ReadResult.Ok(Blocks blocks))) {
+            return null;
+        }
+        if (!blocks.hasAbsent()) {
+            return blocks;
+        }
+        VolumeRecord volume = group.view().volumes().get(read.volume());
+        return volume != null && volume.layers().beneath(volume.id()).isEmpty()
+                ? blocks.over(Blocks.zeros(blocks.count()))
+                : null;
+    }
+
+    // ---- read leases
+
+    private void renewLease() {
+        Follower.FollowedTerm term = follower.followed();
+        long now = environment.clock().nanos();
+        ReadLease present = lease;
+        boolean isFresh =
+                present != null
+                        && present.term == term
+                        && now - present.fromNanos < readLeaseNanos / RENEWAL_PART;
+        boolean isAsked =
+                term == requestedFrom && now - requestedNanos < readLeaseNanos / REQUESTS_PER_LEASE;
+        if (term != null && !isFresh && !isAsked) {
+            requestedFrom = term;
+            requestedNanos = now;
+            send(
+                    term.primary,
+                    new ReadLeaseRequest(group.id(), term.primaryEpoch, now, group.viewIndex()));
+        }
+    }
+
+    public void onLend(ProcessId from, ReadLeaseGrant lend) {
+        Follower.FollowedTerm term = follower.followed();
+        if (term != null
+                && term.primary.equals(from)
+                && term.primaryEpoch == lend.primaryEpoch()
+                && lend.incarnation() == environment.self().incarnation()
+                && lend.sentNanos() - recalledNanos > 0) {
+            boolean counts = environment.rules().has(Rule.LOAN_FROM_ASKED);
+            lease = new ReadLease(term, counts ? lend.sentNanos() : environment.clock().nanos());
+        }
+    }
+
+    public void onRecall(ProcessId from, Recall recall) {
+        if (recall.incarnation() == environment.self().incarnation()) {
+            lease = null;
+            recalledNanos = environment.clock().nanos();
+            send(from, new Returned(group.id(), recall.primaryEpoch(), recall.recallId()));
+        }
+    }
+
+    private void send(ProcessId to, GroupMessage message) {
+        environment.transport().send(Lane.DATA, to.node(), message);
+    }
+}

@@ -1,0 +1,61 @@
+package io.ashlar.replication.group.blocks;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.wire.GroupMessage;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One term of this process as primary, as used by catch-up, repair, scrub and space reclamation.
+ * Owned by the group's shard.
+ */
+public interface PrimaryTerm {
+    PgConfig config();
+
+    long primaryEpoch();
+
+    boolean isServing();
+
+    boolean isClosed();
+
+    /** Whether the lease currently allows reads from the local store. */
+    boolean hasLease();
+
+    /** Whether the group accepts background writes. */
+    boolean acceptsBackgroundWrites();
+
+    /** Whether all members' devices are writable, as last reported. */
+    boolean isWritable();
+
+    long nextSequence();
+
+    /** Whether an uncommitted entry changes these blocks. */
+    boolean isUncommitted(BlockRange range);
+
+    /** Ranges of all uncommitted entries. */
+    List<BlockRange> uncommittedRanges();
+
+    /** Appends an entry that invalidates all compare marks in its range. */
+    void append(
+            LogEntry.Kind kind, BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply);
+
+    /**
+     * Appends an entry that rewrites a range with its current, or correct, contents. Compare marks
+     * stay valid.
+     */
+    void appendContents(BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply);
+
+    /**
+     * Runs the task once all in-flight reads have completed. A read that misses in the newest layer
+     * continues in older ones, so blocks overwritten meanwhile must be kept until then.
+     */
+    void afterReads(Runnable then);
+
+    void send(NodeId to, GroupMessage message);
+}

@@ -1,0 +1,5 @@
+/** A primary's background tasks: scrub, space reclamation, flattening and pool moves. */
+@NullMarked
+package io.ashlar.replication.group.maintenance;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package io.ashlar.replication.group.primary;
+
+import io.ashlar.chunkstore.ChunkLayers;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Scans the layer allocation of a volume's chunks for snapshot queries. Reads no data. Owned by the
+ * group's shard.
+ */
+final class ChunkScan {
+    /** Computes the result for one chunk. */
+    interface ChunkFunction {
+        /**
+         * @param blocks the number of blocks in the chunk
+         * @param found the blocks that each layer contains, by volume
+         */
+        ChunkChanges of(long index, int blocks, Map<VolumeId, ChunkLayers> found);
+    }
+
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final Replica replica;
+    private final VolumeRecord volume;
+    private final Set<VolumeId> volumes;
+    private final ChunkFunction function;
+    private final List<ChunkChanges> results = new ArrayList<>();
+    private int examined;
+
+    /**
+     * @param volume the volume to scan
+     * @param volumes the volumes whose layers are needed: this one, and its ancestors with the same
+     *     placement
+     */
+    ChunkScan(
+            GroupContext group,
+            GroupEnvironment environment,
+            Replica replica,
+            VolumeRecord volume,
+            Set<VolumeId> volumes,
+            ChunkFunction function) {
+        this.group = group;
+        this.environment = environment;
+        this.replica = replica;
+        this.volume = volume;
+        this.volumes = volumes;
+        this.function = function;
+    }
+
+    /**
+     * Scans one page of the group's chunks, throttled while host I/O is waiting. Continues past the
+     * end of the volume, since a snapshot may be larger. Unallocated chunks are skipped at no cost
+     * and do not count towards the page size.
+     */
+    void list(long index, int count, Consumer<ChunkPage> done) {
+        Pool pool = Objects.requireNonNull(group.view().pools().get(volume.pool()), "a pool");
+        int step = pool.pgCount();
+        skipUnallocated(index, index + (long) count * step, step, done);
+    }
+
+    private void skipUnallocated(long index, long end, int step, Consumer<ChunkPage> done) {
+        nextHeld(
+                index,
+                new ArrayDeque<>(volumes),
+                end,
+                held -> scanFrom(index + Math.ceilDiv(held - index, step) * step, end, step, done));
+    }
+
+    /**
+     * Finds the first chunk at or after this index that is stored locally for any of the volumes.
+     */
+    private void nextHeld(long index, Deque<VolumeId> left, long nearest, LongConsumer then) {
+        VolumeId next = left.poll();
+        if (next == null) {
+            then.accept(nearest);
+            return;
+        }
+        replica.device()
+                .chunks(
+                        group.id(),
+                        ChunkId.before(next, index),
+                        1,
+                        group.shard(),
+                        found -> {
+                            long held =
+                                    found.isEmpty() || !found.getFirst().volume().equals(next)
+                                            ? Long.MAX_VALUE
+                                            : found.getFirst().index();
+                            nextHeld(index, left, Math.min(nearest, held), then);
+                        });
+    }
+
+    private void scanFrom(long index, long end, int step, Consumer<ChunkPage> done) {
+        if (index >= end || examined == ChunkPage.CHUNKS_MAX) {
+            done.accept(new ChunkPage(results, index));
+            return;
+        }
+        long began = environment.clock().nanos();
+        Map<VolumeId, ChunkLayers> found = new TreeMap<>();
+        scanChunk(
+                index,
+                new ArrayDeque<>(volumes),
+                found,
+                () ->
+                        environment.throttle(
+                                group.shard(),
+                                began,
+                                () -> {
+                                    if (found.values().stream().anyMatch(ChunkScan::isHeld)) {
+                                        examined++;
+                                        scanFrom(index + step, end, step, done);
+                                    } else {
+                                        skipUnallocated(index + step, end, step, done);
+                                    }
+                                }));
+    }
+
+    private static boolean isHeld(ChunkLayers layers) {
+        return layers.hasFirst() || !layers.above().isEmpty();
+    }
+
+    private void scanChunk(
+            long index, Deque<VolumeId> left, Map<VolumeId, ChunkLayers> found, Runnable then) {
+        VolumeId next = left.poll();
+        if (next == null) {
+            ChunkChanges answer =
+                    function.of(index, volume.chunkBytes() / Sizes.BLOCK_BYTES, found);
+            if (!answer.isEmpty()) {
+                results.add(answer);
+            }
+            then.run();
+            return;
+        }
+        replica.device()
+                .layers(
+                        group.id(),
+                        next,
+                        index,
+                        group.shard(),
+                        layers -> {
+                            found.put(next, layers);
+                            scanChunk(index, left, found, then);
+                        });
+    }
+}

@@ -1,0 +1,144 @@
+package io.ashlar.replication.group.primary;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.catchup.Learner;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.group.shared.HandOvers;
+import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses a primary's next configuration change, one at a time: remove lost members, add caught-up
+ * learners, hand over to the preferred primary, and remove non-target members once all targets are
+ * members. Owned by the group's shard.
+ */
+public final class Membership {
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+
+    public Membership(GroupContext group, GroupEnvironment environment) {
+        this.group = group;
+        this.environment = environment;
+    }
+
+    /**
+     * Returns the next change, or null. For a hand-over, a slot of {@link HandOvers} has been
+     * acquired.
+     */
+    public @Nullable Change next(Primary primary, long nowNanos) {
+        Set<NodeId> lost = primary.lostMembers();
+        if (!lost.isEmpty()) {
+            return new Change.Remove(new TreeSet<>(lost));
+        }
+        if (!primary.isServing()) {
+            return null;
+        }
+        Learner ready = primary.catchUps().readyForPromotion();
+        NodeRecord node = ready == null ? null : group.view().nodes().get(ready.process.node());
+        if (ready != null && node != null) {
+            return new Change.Add(
+                    new Member(
+                            node.id(),
+                            node.incarnation(),
+                            node.bootId(),
+                            environment.rules().has(Rule.PROMOTE_DEVICE)
+                                    ? ready.device
+                                    : node.devices().getFirst()),
+                    environment.rules().has(Rule.LEARN_TARGETS)
+                            ? ready.targetsIndex
+                            : primary.config().targetsIndex());
+        }
+        if (primary.catchUps().count() > 0
+                && !environment.handOvers().isAt(ShutdownStage.HANDING_OVER)) {
+            return null; // learners would have to restart their catch-up
+        }
+        if (primary.readLeases().areHeldByNonMembers()) {
+            return null; // a new primary would not know about these read leases
+        }
+        NodeId successor = successor(primary, nowNanos);
+        if (successor != null) {
+            return environment.metadata().isInTouch() && environment.handOvers().begin()
+                    ? new Change.HandOver(successor)
+                    : null;
+        }
+        Set<NodeId> extra = extra(primary);
+        return extra.isEmpty() || primary.readLeases().areHeldBy(extra)
+                ? null
+                : new Change.Remove(new TreeSet<>(extra));
+    }
+
+    /**
+     * Chooses an eligible successor: the preferred primary; else any target, if this node is not a
+     * target and all targets are members. During a shutdown, any eligible member.
+     */
+    private @Nullable NodeId successor(Primary primary, long nowNanos) {
+        PgConfig config = primary.config();
+        NodeId self = environment.self().node();
+        if (environment.handOvers().isAt(ShutdownStage.HANDING_OVER)) {
+            return anyEligibleMember(primary, nowNanos);
+        }
+        if (config.preferred().equals(self)) {
+            return null;
+        }
+        if (primary.canBePrimary(config.preferred(), nowNanos)) {
+            return config.preferred();
+        }
+        if (!config.targets().contains(self) && isWhole(config)) {
+            for (NodeId target : config.targets()) {
+                if (primary.canBePrimary(target, nowNanos)) {
+                    return target;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable NodeId anyEligibleMember(Primary primary, long nowNanos) {
+        PgConfig config = primary.config();
+        if (primary.canBePrimary(config.preferred(), nowNanos)) {
+            return config.preferred();
+        }
+        for (NodeId member : config.members().keySet()) {
+            if (primary.canBePrimary(member, nowNanos)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns the non-target members that are no longer needed. Never includes the primary, which
+     * hands over first.
+     */
+    private Set<NodeId> extra(Primary primary) {
+        PgConfig config = primary.config();
+        if (!isWhole(config) || !primary.hasLease()) {
+            return Set.of();
+        }
+        Set<NodeId> extra = new TreeSet<>(config.members().keySet());
+        extra.removeAll(config.targets());
+        extra.remove(environment.self().node());
+        return extra;
+    }
+
+    /** Whether the primary and the members match the planner's placement. */
+    public boolean isSettled(PgConfig config) {
+        return !environment.handOvers().isAt(ShutdownStage.HANDING_OVER)
+                && config.preferred().equals(environment.self().node())
+                && config.targets().containsAll(config.members().keySet());
+    }
+
+    private boolean isWhole(PgConfig config) {
+        Pool pool = group.view().pools().get(config.id().pool());
+        return pool != null && config.isWhole(pool);
+    }
+}

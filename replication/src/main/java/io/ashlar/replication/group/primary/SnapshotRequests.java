@@ -1,0 +1,197 @@
+package io.ashlar.replication.group.primary;
+
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.LayerSpan;
+import io.ashlar.common.PgId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.group.blocks.LayerDiff;
+import io.ashlar.replication.group.blocks.LayerGarbage;
+import io.ashlar.replication.group.blocks.LayeredReader;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.BitSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Serves snapshot requests at a primary: reads, differences between two snapshots, and blocks
+ * exclusive to one. Owned by the group's shard.
+ */
+final class SnapshotRequests {
+    private final PgId pg;
+    private final Requests requests;
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final Replica replica;
+    private final LayeredReader seen;
+
+    SnapshotRequests(
+            Requests requests,
+            GroupContext group,
+            GroupEnvironment environment,
+            Replica replica,
+            LayeredReader seen) {
+        this.pg = group.id();
+        this.requests = requests;
+        this.group = group;
+        this.environment = environment;
+        this.replica = replica;
+        this.seen = seen;
+    }
+
+    /**
+     * Reads from a snapshot's layers. They are immutable, so no lease or fence is needed: any
+     * primary whose view contains the snapshot has all of its data. Its blocks are trimmed once it
+     * is deleted, so the snapshot must still exist after the read.
+     */
+    void read(OwnerRequest request, PgRequest.ReadSnapshot read, VolumeRecord volume) {
+        SnapshotRecord snapshot = volume.layers().readable(read.chunk().layer());
+        if (snapshot == null && read.chunk().layer() >= volume.layer()) {
+            requests.awaitView(request);
+            return;
+        }
+        if (mayArrive(volume)) {
+            requests.awaitView(request);
+            return;
+        }
+        BlockRange range = java.util.Objects.requireNonNull(request.range);
+        if (snapshot == null || !group.isPlaceOf(volume, read.chunk().index())) {
+            requests.finish(
+                    request, new PgReply.Refused("no snapshot contains " + range + " any more"));
+            return;
+        }
+        requests.beginRead(request);
+        seen.readLayers(
+                snapshot.layers(volume.id()),
+                range,
+                blocks -> {
+                    VolumeRecord now = group.view().volumes().get(volume.id());
+                    if (now == null
+                            || now.layers().readable(snapshot.layer()) == null
+                            || !group.isPlaceOf(now, read.chunk().index())) {
+                        requests.finish(request, new PgReply.Refused("the snapshot was deleted"));
+                    } else {
+                        requests.answerRead(request, range, read.offset(), read.length(), blocks);
+                    }
+                });
+    }
+
+    /**
+     * Whether the volume is moving into this pool. The requester may have a newer view in which the
+     * move is complete.
+     */
+    private boolean mayArrive(VolumeRecord volume) {
+        return volume.pool() != pg.pool() && PoolMoves.mayBeIn(group.view(), volume, pg.pool());
+    }
+
+    void listChanges(OwnerRequest request, PgRequest.ListChanges list, VolumeRecord volume) {
+        ChunkId since = list.since().orElse(null);
+        List<ChunkId> of = since == null ? List.of(list.chunk()) : List.of(list.chunk(), since);
+        List<LayerSpan> newer = layersOf(list.chunk());
+        List<LayerSpan> older = since == null ? List.of() : layersOf(since);
+        Set<VolumeId> volumes = new LinkedHashSet<>();
+        newer.forEach(span -> volumes.add(span.volume()));
+        older.forEach(span -> volumes.add(span.volume()));
+        scan(
+                request,
+                of,
+                list.count(),
+                new ChunkScan(
+                        group,
+                        environment,
+                        replica,
+                        volume,
+                        volumes,
+                        (index, blocks, found) ->
+                                LayerDiff.compare(index, blocks, newer, older, found)));
+    }
+
+    void listOwn(OwnerRequest request, PgRequest.ListOwn list, VolumeRecord volume) {
+        VolumeId id = volume.id();
+        List<LayerSpan> layers = layersOf(list.chunk());
+        List<List<LayerSpan>> readers = group.view().readersOf(id);
+        scan(
+                request,
+                List.of(list.chunk()),
+                list.count(),
+                new ChunkScan(
+                        group,
+                        environment,
+                        replica,
+                        volume,
+                        Set.of(id),
+                        (index, blocks, found) ->
+                                new ChunkChanges(
+                                        index,
+                                        LayerGarbage.seenOnlyBy(
+                                                layers,
+                                                id,
+                                                index,
+                                                blocks,
+                                                java.util.Objects.requireNonNull(found.get(id)),
+                                                readers),
+                                        new BitSet())));
+    }
+
+    /**
+     * Serves a snapshot query. Like a snapshot read, it needs no lease, and the snapshots must
+     * still exist when it completes.
+     *
+     * @param of chunks that identify the snapshots; the first belongs to the volume to scan
+     */
+    private void scan(OwnerRequest request, List<ChunkId> of, int count, ChunkScan scan) {
+        VolumeRecord volume = group.view().volumes().get(of.getFirst().volume());
+        if (of.stream().anyMatch(this::isNotInViewYet) || (volume != null && mayArrive(volume))) {
+            requests.awaitView(request);
+            return;
+        }
+        if (volume == null
+                || !group.isPlaceOf(volume, of.getFirst().index())
+                || of.stream().anyMatch(each -> layersOf(each).isEmpty())) {
+            requests.finish(request, new PgReply.Refused("one of the snapshots was deleted"));
+            return;
+        }
+        requests.beginRead(request);
+        scan.list(
+                of.getFirst().index(),
+                count,
+                page ->
+                        requests.finish(
+                                request,
+                                of.stream().anyMatch(each -> layersOf(each).isEmpty())
+                                                || group.isForeign(volume.id())
+                                        ? new PgReply.Refused("a snapshot was deleted")
+                                        : new PgReply.Done(page.encode(), new int[0])));
+    }
+
+    private boolean isNotInViewYet(ChunkId chunk) {
+        VolumeRecord volume = group.view().volumes().get(chunk.volume());
+        return volume == null
+                ? chunk.volume().value() >= group.view().nextVolumeId()
+                : chunk.layer() > volume.layer();
+    }
+
+    /**
+     * Returns the layers of the snapshot, or of the live volume, whose newest layer is the chunk's.
+     */
+    private List<LayerSpan> layersOf(ChunkId chunk) {
+        VolumeRecord volume = group.view().volumes().get(chunk.volume());
+        if (volume == null) {
+            return List.of();
+        }
+        if (chunk.layer() == volume.layer()) {
+            return volume.layers().layers(volume.id());
+        }
+        SnapshotRecord snapshot = volume.layers().readable(chunk.layer());
+        return snapshot == null ? List.of() : snapshot.layers(volume.id());
+    }
+}
