@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The shape of one run. Everything derives from the seed.
+ * The parameters of one run, all derived from the seed.
  *
- * @param cluster what it runs on
- * @param load what is asked of it
- * @param cached whether the first volume acknowledges what is only cached, and is flushed
- * @param watched whether every node reads the volumes, where nobody changes their layers
- * @param limited whether an operator limits volumes and their pool, differently all the time
+ * @param cluster the topology
+ * @param load the workload
+ * @param cached whether the first volume has replicated durability, and is flushed
+ * @param watched whether every node reads the volumes; only if their layers do not change
+ * @param limited whether the QoS limits of volumes and their pool keep changing
  * @param clockDriftMax how far a clock's rate may be from 1
- * @param network the wires
- * @param disk the disks
- * @param log the control log
- * @param faults what goes wrong
- * @param faultNanos for how long things go wrong, in true time
- * @param endWithPowerCut whether, after everything has healed, all nodes lose power at once
+ * @param network the network model
+ * @param disk the disk model
+ * @param log the control log model
+ * @param faults the injected faults
+ * @param faultNanos duration of the fault phase, in true time
+ * @param endWithPowerCut whether all nodes lose power at once after the cluster has healed
  */
 public record Options(
         Cluster cluster,
@@ -49,7 +49,7 @@ public record Options(
     static final double DRIFT_BOUND = 0.01;
 
     /**
-     * What a run's cluster is made of.
+     * The topology of a run.
      *
      * @param nodes how many nodes
      * @param devicesPerNode disks of each
@@ -60,7 +60,7 @@ public record Options(
     public record Cluster(int nodes, int devicesPerNode, int replicas, int inSyncMin, int groups) {}
 
     /**
-     * What is asked of it.
+     * The workload of a run.
      *
      * @param volumes how many volumes
      * @param hosts how many hosts, where volumes are served
@@ -70,18 +70,18 @@ public record Options(
      * @param clients of each volume, or of each host
      * @param thinkNanosMax longest pause of a client
      * @param writeShare of its requests
-     * @param patienceNanos how soon a host takes another path
-     * @param overlapShare how often a host does not mind that it has another request there
-     * @param rivals whether two hosts fight over one more volume by reservations
-     * @param compareShare of a host's writes of one sector, how many compare first; only where logs
-     *     are long enough to keep the marks
-     * @param orShare of a host's writes, how many set bits of what is there
-     * @param growing whether volumes are small at first and grow all the time
-     * @param snapshots whether an operator takes snapshots, where volumes are served
-     * @param grafts whether an operator works on clones, clones of these, and what he rolls back
-     * @param changesPools whether there is a second pool, and volumes move from one to the other
-     * @param keepers whether two hosts protect one more volume from being written, in turn
-     * @param remaps whether an operator moves one more volume from host to host
+     * @param patienceNanos a host's timeout before it switches paths
+     * @param overlapShare how often a host issues overlapping requests
+     * @param rivals whether two hosts contend for an extra volume with reservations
+     * @param compareShare the share of a host's one-sector writes that are COMPARE AND WRITE; only
+     *     where logs are long enough to keep the marks
+     * @param orShare the share of a host's writes that are ORWRITE
+     * @param growing whether volumes start small and keep growing
+     * @param snapshots whether snapshots are taken, where volumes are served
+     * @param grafts whether the clone and rollback workload runs
+     * @param changesPools whether volumes move between two pools
+     * @param keepers whether two hosts take turns write-protecting an extra volume
+     * @param remaps whether an extra volume is remapped from host to host
      */
     public record Load(
             int volumes,
@@ -103,7 +103,7 @@ public record Options(
             boolean changesPools,
             boolean keepers,
             boolean remaps) {
-        /** The same from busier clients. */
+        /** With busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
             return changed(next -> {
                 next.clients = manyClients;
@@ -113,22 +113,22 @@ public record Options(
             });
         }
 
-        /** The same, and two hosts that want one more volume for themselves. */
+        /** With two hosts that contend for an extra volume. */
         public Load foughtOver() {
             return changed(next -> next.rivals = true);
         }
 
-        /** The same, and two hosts that protect one more volume from being written, in turn. */
+        /** With two hosts that take turns write-protecting an extra volume. */
         public Load kept() {
             return changed(next -> next.keepers = true);
         }
 
-        /** The same, and one more volume that is moved from host to host. */
+        /** With an extra volume that is remapped from host to host. */
         public Load remapped() {
             return changed(next -> next.remaps = true);
         }
 
-        /** The same from so many hosts that compare. */
+        /** With hosts that send COMPARE AND WRITE. */
         public Load comparing(int manyHosts, double compares) {
             return changed(next -> {
                 next.hosts = manyHosts;
@@ -136,7 +136,7 @@ public record Options(
             });
         }
 
-        /** The same from so many hosts that set bits. */
+        /** With hosts that send ORWRITE. */
         public Load settingBits(int manyHosts, double share) {
             return changed(next -> {
                 next.hosts = manyHosts;
@@ -144,7 +144,7 @@ public record Options(
             });
         }
 
-        /** The same on volumes of so many chunks in the end, which grow. */
+        /** With volumes that grow to this many chunks. */
         public Load growingTo(int chunks) {
             return changed(next -> {
                 next.chunksPerVolume = chunks;
@@ -152,27 +152,27 @@ public record Options(
             });
         }
 
-        /** The same while an operator takes snapshots. */
+        /** With the snapshot workload. */
         public Load photographed() {
             return changed(next -> next.snapshots = true);
         }
 
-        /** The same while an operator works on clones of his own. */
+        /** With the clone workload. */
         public Load grafted() {
             return changed(next -> next.grafts = true);
         }
 
-        /** The same on volumes that move from pool to pool. */
+        /** With volumes that move between pools. */
         public Load changingPools() {
             return changed(next -> next.changesPools = true);
         }
 
-        /** The same from hosts of which all but the first are of another kind. */
+        /** With another style for all hosts but the first. */
         public Load beside(HostStyle other) {
             return changed(next -> next.neighbours = other);
         }
 
-        /** The same from hosts of another kind. */
+        /** With another style for all hosts. */
         public Load from(HostStyle other) {
             return changed(next -> {
                 next.style = other;
@@ -186,7 +186,7 @@ public record Options(
             return next.done();
         }
 
-        /** A copy that is being changed. */
+        /** A mutable copy. */
         private static final class Draft {
             final int volumes;
             int hosts;
@@ -255,7 +255,7 @@ public record Options(
         }
     }
 
-    /** Draws the shape of a run. */
+    /** Draws random parameters from the seed. */
     public static Options random(long seed) {
         SimRandom random = new SimRandom(seed ^ 0x5DEECE66DL);
         return new Options(
@@ -332,62 +332,55 @@ public record Options(
                 false);
     }
 
-    /** The same on nodes, replicas and groups of other numbers. */
+    /** With other numbers of nodes, replicas and groups. */
     public Options on(int nodes, int replicas, int inSyncMin, int groups) {
         return on(new Cluster(nodes, cluster.devicesPerNode, replicas, inSyncMin, groups));
     }
 
-    /** The same on another cluster. */
     public Options on(Cluster other) {
         return changed(next -> next.cluster = other);
     }
 
-    /** The same under another load. */
     public Options under(Load other) {
         return changed(next -> next.load = other);
     }
 
-    /** The same with a volume that acknowledges what is only cached, and is flushed. */
+    /** With a volume of replicated durability, which is flushed. */
     public Options withCaches() {
         return changed(next -> next.cached = true);
     }
 
-    /** The same with readers on all nodes. */
+    /** With readers on all nodes. */
     public Options withReaders() {
         return changed(next -> next.watched = true);
     }
 
-    /** The same with limits of volumes and of their pool, which change. */
+    /** With changing QoS limits on volumes and their pool. */
     public Options withLimits() {
         return changed(next -> next.limited = true);
     }
 
-    /** The same with other faults. */
     public Options with(FaultInjector.Settings others) {
         return changed(next -> next.faults = others);
     }
 
-    /** The same with other wires. */
     public Options with(SimNetwork.Settings other) {
         return changed(next -> next.network = other);
     }
 
-    /** The same with other disks. */
     public Options with(SimDisk.Settings other) {
         return changed(next -> next.disk = other);
     }
 
-    /** The same with another control log. */
     public Options with(SimControlLog.Settings other) {
         return changed(next -> next.log = other);
     }
 
-    /** The same with other clocks. */
     public Options withDrift(double driftMax) {
         return changed(next -> next.clockDriftMax = driftMax);
     }
 
-    /** The same with a power cut of everything at the end, or without. */
+    /** With or without a final power failure of all nodes. */
     public Options withPowerCut(boolean atTheEnd) {
         return changed(next -> next.endWithPowerCut = atTheEnd);
     }
@@ -398,7 +391,7 @@ public record Options(
         return next.done();
     }
 
-    /** A copy that is being changed. */
+    /** A mutable copy. */
     private static final class Draft {
         Cluster cluster;
         Load load;

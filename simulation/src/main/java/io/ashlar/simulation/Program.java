@@ -1,10 +1,10 @@
 package io.ashlar.simulation;
 
-/** What a run's nodes run. */
+/** The software that a run's nodes execute. */
 public enum Program {
-    /** The placement groups that ship, under owners of the simulation's own. */
+    /** The production placement groups, driven by simulated owners. */
     GROUPS,
-    /** Groups and volumes that ship, under hosts. */
+    /** The production groups and volumes, driven by simulated hosts. */
     VOLUMES;
 
     /** As the command line names it. */

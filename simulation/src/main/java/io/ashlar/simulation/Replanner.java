@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** A planner without sense: groups get other targets and other preferred primaries, at any time. */
+/** A random planner: it changes the groups' targets and preferred primaries at any time. */
 final class Replanner {
     private final SimulatedCluster cluster;
     private final SimRandom random;
@@ -28,20 +28,20 @@ final class Replanner {
         this.random = random;
     }
 
-    /** Some group shall be led by another of its targets. */
+    /** Gives a random group another preferred primary. */
     void preferAnother() {
         PgConfig group = pick();
         submit(group, new Placement(pick(group.targets()), group.targets()));
     }
 
-    /** Some group shall lie elsewhere. */
+    /** Moves a replica of a random group. */
     void move() {
         PgConfig group = pick();
         TreeSet<NodeId> targets = elsewhere(group);
         submit(group, new Placement(pick(targets), targets));
     }
 
-    /** The same, and a moment later as it was. */
+    /** Moves a replica, and reverts that shortly after. */
     void moveAndBack(long afterNanos) {
         PgConfig group = pick();
         Placement before = group.placement();
@@ -60,8 +60,7 @@ final class Replanner {
     }
 
     /**
-     * Nobody drains any more, and no job is held up; the control loop, where it runs, may even
-     * things out.
+     * Ends all drains and resumes all jobs, so that the control loop, if it runs, can rebalance.
      */
     void calmDown() {
         cluster.nodes().forEach(node -> setAdminState(node, AdminState.ACTIVE));
@@ -72,7 +71,7 @@ final class Replanner {
         cluster.log().applyNow(new Command.SetAdminState(node, state, stamp()));
     }
 
-    /** A deep scrub of everything begins; one that is open gives way. Its job's id. */
+    /** Starts a deep scrub of everything, cancelling any open scrub. Returns the job id. */
     long scrub() {
         for (JobRecord job : open()) {
             if (job.kind() instanceof JobKind.Scrub) {
@@ -90,7 +89,7 @@ final class Replanner {
         throw new IllegalStateException("no scrub: " + outcome);
     }
 
-    /** Some open job is asked for again, in vain, and is paused, goes on, or is cancelled. */
+    /** Tries to start a duplicate of an open job, and then pauses, resumes or cancels that job. */
     void disturbJobs() {
         List<JobRecord> open = open();
         if (!open.isEmpty()) {
@@ -121,7 +120,7 @@ final class Replanner {
         return random.pick(List.copyOf(nodes));
     }
 
-    /** One target gives way to a node that is none, if there is one. */
+    /** Replaces one target with another node, if there is one. */
     private TreeSet<NodeId> elsewhere(PgConfig group) {
         TreeSet<NodeId> targets = new TreeSet<>(group.targets());
         List<NodeId> others = new ArrayList<>(cluster.nodes());

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The placement groups that ship, under an owner of the simulation's own. */
+/** The production placement groups, driven by a simulated owner. */
 public final class ReplicationProgram implements NodeProgram {
     private static final Duration LOOP_TICK = Duration.ofMillis(200);
 
@@ -36,13 +36,13 @@ public final class ReplicationProgram implements NodeProgram {
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
 
-    /** Without a control loop: targets stay where somebody puts them. */
+    /** Without a control loop: targets change only by injected commands. */
     public ReplicationProgram(PgRules rules, ReplicationSettings settings) {
         this(rules, settings, null);
     }
 
     /**
-     * @param healing what a control loop keeps; null for none
+     * @param healing the control loop's rules; null for no control loop
      */
     public ReplicationProgram(
             PgRules rules, ReplicationSettings settings, @Nullable HealingRules healing) {
@@ -56,7 +56,7 @@ public final class ReplicationProgram implements NodeProgram {
         return new SimRandom(seed ^ 0x6C62272EL).chance(0.5);
     }
 
-    /** Settings of a loop that is in a hurry. */
+    /** Cluster settings with short timeouts. */
     static ClusterSettings healing(long seed) {
         SimRandom random = new SimRandom(seed ^ 0x1F83D9ABL);
         return new ClusterSettings(
@@ -67,7 +67,7 @@ public final class ReplicationProgram implements NodeProgram {
                 random.pick(List.of(1L << 20, 1L << 30)));
     }
 
-    /** Times as they ship, with limits small enough to be reached. */
+    /** The production timeouts, with limits small enough to be reached. */
     public static ReplicationSettings settings(long seed) {
         SimRandom random = new SimRandom(seed ^ 0x2545F491L);
         ReplicationSettings shipped = ReplicationSettings.DEFAULT;
@@ -79,7 +79,7 @@ public final class ReplicationProgram implements NodeProgram {
                 .withLearning(random.pick(List.of(16L << 10, shipped.learnBytesInFlight())));
     }
 
-    /** In some runs all the time, in others only when asked, in pieces of all sizes. */
+    /** Random scrub settings: continuous or on request, with various piece sizes. */
     private static ScrubSettings scrub(long seed) {
         SimRandom random = new SimRandom(seed ^ 0x6A09E667L);
         long lightNanos = random.pick(List.of(1L, 5L, 1_000L)) * SimWorld.SECOND;
@@ -94,7 +94,7 @@ public final class ReplicationProgram implements NodeProgram {
                 2);
     }
 
-    /** What a node's event loops are. */
+    /** A node's event loops. */
     static List<Shard> loops(SimProcess process) {
         int count = 1 + process.random().nextInt(2);
         List<Shard> loops = new java.util.ArrayList<>();

@@ -14,22 +14,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that decides what happens in a run; so the command that names it replays it.
+ * Everything that determines a run, so that its command line replays it.
  *
- * @param seed all chance
- * @param program what the nodes run
- * @param scenario under which circumstances
- * @param mutant what is broken in it on purpose, if anything is
+ * @param seed the source of all randomness
+ * @param program the nodes' software
+ * @param scenario the workload and faults
+ * @param mutant the deliberate fault, if any
  */
 public record Run(long seed, Program program, Scenario scenario, @Nullable Mutant mutant) {
     private static final int TRACE_LINES_SHOWN = 40;
 
-    /** What ships, under anything. */
+    /** The production code under random conditions. */
     public static Run of(long seed, Program program) {
         return new Run(seed, program, Scenario.ANYTHING, null);
     }
 
-    /** The shape of the run. */
+    /** The run's parameters. */
     public Options options() {
         Options options = scenario.options(seed);
         return mutant == null ? options : mutant.flaw().apply(options);
@@ -50,13 +50,13 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
         };
     }
 
-    /** Whether a control loop runs; elsewhere targets stay where somebody puts them. */
+    /** Whether a control loop runs; otherwise targets change only by injected commands. */
     private boolean isHealed() {
         return scenario == Scenario.JOBS
                 || (scenario == Scenario.ANYTHING && ReplicationProgram.heals(seed));
     }
 
-    /** What replays it. */
+    /** The command line that replays it. */
     public String command() {
         StringBuilder command = new StringBuilder("bin/test sim --seed ").append(seed);
         command.append(" --program ").append(program.word());
@@ -91,7 +91,7 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
         }
     }
 
-    /** What is wrong with it, or null; without a trace. */
+    /** The run's failure, or null; without a trace. */
     public @Nullable Throwable failure() {
         try {
             Simulation.run(seed, options(), nodes());
@@ -101,12 +101,12 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
         }
     }
 
-    /** Every line that it traces, whether it fails or not; the last tells of a failure. */
+    /** The run's trace; if it fails, the last line says so. */
     public List<String> trace() {
         return Simulation.trace(seed, options(), nodes());
     }
 
-    /** Writes a trace to a file of the build's directory, and tells which. */
+    /** Writes a trace to the build directory, and returns the file. */
     public Path write(List<String> trace) {
         String what = mutant == null ? scenario.word() : mutant.name();
         Path file =

@@ -7,9 +7,9 @@ package io.ashlar.simulation;
  * @param writes acknowledged writes and trims
  * @param reads answered reads
  * @param reconfigurations new epochs of groups
- * @param failedOver groups that another process led in the end
+ * @param failedOver groups with another primary in the end
  * @param takeovers new access epochs of volumes
- * @param faults what the enemy did
+ * @param faults injected faults
  * @param events events of the simulation
  */
 public record RunStatistics(

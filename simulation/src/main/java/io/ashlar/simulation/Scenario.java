@@ -14,8 +14,8 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
- * The circumstances under which a seed is run: anything at all, or what some rule is there for, so
- * that a mutant without that rule is noticed within few seeds.
+ * The conditions under which a seed runs: random, or aimed at one rule, so that the mutant without
+ * that rule is caught within few seeds.
  */
 public enum Scenario {
     ANYTHING(drawn -> drawn),
@@ -30,7 +30,7 @@ public enum Scenario {
                     .withPowerCut(true)),
     /** Writes that only a primary has, seen by readers, and lost with it. */
     STRANDED_WRITES(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.STRAND_PRIMARY)),
-    /** Learners whose teacher dies when logs are short and copies slow. */
+    /** Learners whose catch-up source dies, with short logs and slow copies. */
     HALF_TAUGHT(
             drawn ->
                     hectic(
@@ -39,23 +39,23 @@ public enum Scenario {
                             FaultKind.KILL_TEACHER,
                             FaultKind.RESTART_AT_ONCE),
             Scenario::shortLogs),
-    /** Replicas that move all the time, to learners that are compared with, on slow disks. */
+    /** Replicas that keep moving, with catch-up by digest comparison, on slow disks. */
     COMPARED_LEARNERS(
             drawn ->
                     hectic(drawn.on(4, 2, 1, 1), FaultKind.MOVE_TARGETS, FaultKind.KILL)
                             .with(disksThatTakeTheirTime()),
             Scenario::shortLogs),
-    /** Primaries that are deposed and do not see it, with answers to them on their way. */
+    /** Deposed primaries with stale views, while replies to them are delayed. */
     BLIND_PRIMARY(drawn ->
             hectic(
                     drawn.on(3, 3, 1, 1),
                     FaultKind.ISOLATE_PRIMARY_BLIND,
                     FaultKind.DELAY_ANSWERS_TO_BLIND_PRIMARY)),
-    /** A backup's successor answers for its former process. */
+    /** A backup's new process replies in place of its former one. */
     RESTARTED_BACKUP(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.RESTART_BESIDE_BLIND_PRIMARY)),
     /** A deposed primary whose first messages arrive long after its successor's. */
     LATE_RECONCILE(drawn -> hectic(drawn.on(5, 5, 1, 1), FaultKind.DELAY_NEW_PRIMARY)),
-    /** Leads that end while they reconcile, with tails on many nodes, on slow disks. */
+    /** Terms that end during reconciliation, with log tails on many nodes, on slow disks. */
     HALF_RECONCILED(
             drawn ->
                     hectic(drawn.on(3, 3, 1, 1))
@@ -69,7 +69,7 @@ public enum Scenario {
                                             FaultKind.RESTART_AT_ONCE,
                                             FaultKind.POWER_CUT_OF_ALL)),
             Scenario::shortLogs),
-    /** Members that come back again and again, and learn while writes go on. */
+    /** Members that keep restarting, and catch up during writes. */
     LEARNERS(
             drawn ->
                     hectic(
@@ -79,7 +79,7 @@ public enum Scenario {
                             FaultKind.POWER_CUT,
                             FaultKind.ISOLATE),
             Scenario::shortLogs),
-    /** Power goes, on one node or on all, with slow syncs. */
+    /** Power failures of one node or of all, with slow fsyncs. */
     POWER_CUTS(drawn ->
             hectic(
                             drawn.on(3, 3, 1, 1),
@@ -87,7 +87,9 @@ public enum Scenario {
                             FaultKind.POWER_CUT_OF_ALL,
                             FaultKind.STRAND_PRIMARY)
                     .withPowerCut(true)),
-    /** The same where writes are acknowledged before they are synced, and flushed at times. */
+    /**
+     * Power failures with writes that are acknowledged before their fsync, and occasional flushes.
+     */
     CACHED_WRITES(drawn ->
             hectic(
                             drawn.on(3, drawn.cluster().replicas() == 2 ? 2 : 3, 1, 1),
@@ -108,7 +110,7 @@ public enum Scenario {
                     FaultKind.POWER_CUT_OF_ALL)),
     /** Disks that fill and empty again. */
     FULL_DISKS(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.FILL_DISK, FaultKind.STALL)),
-    /** Disks that answer nothing for up to half a minute, under nodes that are heard. */
+    /** Disks that hang for up to half a minute while their nodes stay responsive. */
     HUNG_DISKS(drawn ->
             hectic(drawn.on(3, 3, 1, 2))
                     .with(
@@ -118,7 +120,7 @@ public enum Scenario {
                                     FaultKind.HANG_DISK,
                                     FaultKind.KILL,
                                     FaultKind.MOVE_OWNER))),
-    /** Learners, and disks that refuse one thing and take the next. */
+    /** Learners, and disks that reject one write and accept the next. */
     FULL_LEARNERS(
             drawn ->
                     hectic(drawn.on(3, 3, 1, 1))
@@ -133,10 +135,10 @@ public enum Scenario {
             Scenario::shortLogs),
     /** Blocks that do not match their checksums, under writes to the same places. */
     BIT_ROT(drawn -> hectic(drawn.on(3, 3, 1, 1), FaultKind.FLIP_BITS, FaultKind.STALL)),
-    /** The same with scrubs all the time, and members that come back. */
+    /** Bit rot with continuous scrubs and restarting members. */
     SCRUBBED_ROT(drawn ->
             hectic(drawn.on(3, 3, 1, 1), FaultKind.FLIP_BITS, FaultKind.SCRUB, FaultKind.KILL)),
-    /** Disks that fail under the processes that lead. */
+    /** Disks that fail under primaries. */
     FAILING_DISKS(drawn ->
             hectic(
                     drawn.on(3, 3, 1, 1),
@@ -164,7 +166,7 @@ public enum Scenario {
                             FaultKind.KILL,
                             FaultKind.PAUSE)
                     .with(slow(drawn.network()))),
-    /** A control loop whose leader changes, jobs of all kinds, and operators that meddle. */
+    /** A control loop with leader changes, jobs of all kinds, and random operator actions. */
     JOBS(drawn ->
             hectic(drawn.on(5, 2, 1, 4))
                     .with(
@@ -177,9 +179,12 @@ public enum Scenario {
                                     FaultKind.ISOLATE,
                                     FaultKind.FREEZE_VIEW))
                     .with(late(drawn.log()))),
-    /** Requests that arrive under a later lead than they were sent to. */
+    /** Requests that arrive in a later term than they were sent to. */
     LATE_REQUESTS(drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.LATE_REQUEST)),
-    /** A primary that hands over and neither sees nor hears it, with clocks near their bound. */
+    /**
+     * A primary that hands over and is then partitioned with a stale view, with clock drift near
+     * its bound.
+     */
     BLIND_HAND_OVER(
             drawn -> hectic(drawn.on(3, 2, 1, 1), FaultKind.HAND_OVER_BLIND).withDrift(0.045),
             Scenario::restless),
@@ -195,7 +200,7 @@ public enum Scenario {
                                             FaultKind.MOVE_TARGETS))
                             .with(late(drawn.log())),
             Scenario::restless),
-    /** Replicas that are dropped while primaries that do not see it look for good copies. */
+    /** Replicas that are dropped while primaries with stale views fetch intact copies. */
     DEPARTED_ROT(
             drawn ->
                     hectic(
@@ -206,7 +211,9 @@ public enum Scenario {
                             FaultKind.FREEZE_VIEW,
                             FaultKind.STALL),
             Scenario::restless),
-    /** Backups that answer reads, under everything that takes them out or changes their lead. */
+    /**
+     * Backups that serve local reads, under every fault that removes them or changes their primary.
+     */
     NEAR_READS(
             drawn ->
                     hectic(
@@ -222,7 +229,7 @@ public enum Scenario {
                                     FaultKind.FAIL_DISK)
                             .withReaders(),
             Scenario::restless),
-    /** Backups that are taken out without a word while they may still read. */
+    /** Backups that are removed without notice while they still hold read leases. */
     BLIND_BACKUP(
             drawn ->
                     hectic(
@@ -233,11 +240,11 @@ public enum Scenario {
                                     FaultKind.MOVE_OWNER)
                             .withReaders(),
             Scenario::restless),
-    /** Undecided writes at backups that answer reads. */
+    /** Uncommitted writes at backups that serve local reads. */
     UNDECIDED_READS(drawn ->
             hectic(drawn.on(3, 3, 1, 1), FaultKind.STRAND_PRIMARY, FaultKind.MOVE_OWNER)
                     .withReaders()),
-    /** A process that starts with a view of before it became a member. */
+    /** A process that starts with a view from before it became a member. */
     NEW_MEMBERS(
             drawn -> hectic(drawn.on(4, 2, 1, 1), FaultKind.RESTART_WITH_NEW_MEMBER),
             Scenario::restless),
@@ -251,7 +258,7 @@ public enum Scenario {
                                     FaultKind.RESTART_AT_ONCE,
                                     FaultKind.STALL,
                                     FaultKind.MOVE_OWNER))),
-    /** A deposed owner's requests come late to a primary that knows of nothing, under aborts. */
+    /** A deposed owner's requests arrive late at a primary with a stale view, during aborts. */
     STALLED_OWNERS(drawn ->
             impatient(drawn, HostStyle.NVME_WITH_ABORT)
                     .with(
@@ -260,9 +267,9 @@ public enum Scenario {
                                     SimWorld.SECOND,
                                     FaultKind.STALL_DEPOSED_OWNER,
                                     FaultKind.CUT_HOST))),
-    /** Hosts that leave nodes which stand still, while volumes move. */
+    /** Hosts that fail over from paused nodes, while volumes move. */
     LEFT_NODES(drawn -> roaming(drawn, HostStyle.NVME, 4 * SimWorld.SECOND, FaultKind.LEAVE_NODE)),
-    /** The same hosts, which abort first. */
+    /** As above, with hosts that abort first. */
     LEFT_NODES_ABORTING(drawn ->
             roaming(
                     drawn,
@@ -270,7 +277,7 @@ public enum Scenario {
                     2 * SimWorld.SECOND,
                     FaultKind.LEAVE_NODE,
                     FaultKind.STALL_OWNER)),
-    /** Owners whose requests are long on their way, under aborts. */
+    /** Owners whose requests are delayed, during aborts. */
     STALLED_REQUESTS(drawn ->
             roaming(
                     drawn,
@@ -278,7 +285,7 @@ public enum Scenario {
                     4 * SimWorld.SECOND,
                     FaultKind.STALL_OWNER,
                     FaultKind.CUT_HOST)),
-    /** Volumes that move all the time, by plan or taken, while the control log is late. */
+    /** Frequent handovers and takeovers of volumes, with a slow control log. */
     LATE_MOVES(drawn ->
             roaming(
                             drawn,
@@ -289,21 +296,21 @@ public enum Scenario {
                             FaultKind.FREEZE_VIEW,
                             FaultKind.STALL)
                     .with(late(drawn.log()))),
-    /** Hosts that take another path soon, and stalls of everything between them and the disks. */
+    /** Hosts with short timeouts, and stalls everywhere between them and the disks. */
     IMPATIENT_HOSTS(drawn -> impatient(drawn, HostStyle.NVME)),
-    /** The same as Linux, which answers pings on the admin queue. */
+    /** As above, with Linux's behavior: it answers pings on the admin queue. */
     IMPATIENT_LINUX(drawn -> impatient(drawn, HostStyle.NVME_WITH_EVENTS)),
-    /** The same over iSCSI. */
+    /** As above, over iSCSI. */
     IMPATIENT_MULTIPATH(drawn -> impatient(drawn, HostStyle.MULTIPATH)),
-    /** The same through the sessions that ship. */
+    /** As above, through the production iSCSI sessions. */
     IMPATIENT_ISCSI(drawn -> impatient(drawn, HostStyle.ISCSI)),
     /** A host of each kind at the same volume. */
     IMPATIENT_NEIGHBOURS(drawn -> impatient(drawn, HostStyle.NVME, HostStyle.ISCSI)),
-    /** Two hosts that compare before they write, while answers are lost with their owners. */
+    /** Two hosts that send COMPARE AND WRITE, while replies are lost with their owners. */
     COMPARING(drawn -> comparing(drawn, HostStyle.MULTIPATH), Scenario::longLogs),
-    /** The same through the sessions that ship. */
+    /** As above, through the production iSCSI sessions. */
     COMPARING_ISCSI(drawn -> comparing(drawn, HostStyle.ISCSI), Scenario::longLogs),
-    /** Two hosts that set bits of what is there, while owners and primaries die and move. */
+    /** Two hosts that send ORWRITE, while owners and primaries die and move. */
     SETTING_BITS(Scenario::settingBits),
     /** Volumes that grow all the time, in parts of chunks, while views are late. */
     GROWING(drawn ->
@@ -341,11 +348,9 @@ public enum Scenario {
                                     FaultKind.KILL,
                                     FaultKind.PREFER_ANOTHER))
                     .with(late(drawn.log()))),
-    /**
-     * Volumes that move from pool to pool under writes, while anything they need is late or gone.
-     */
+    /** Volumes that move between pools under writes, with delays and failures. */
     CHANGED_POOLS(Scenario::changedPools),
-    /** The same with snapshots, which come along. */
+    /** As above, with snapshots. */
     CHANGED_POOLS_OF_SNAPSHOTS(drawn -> {
         Options changed = changedPools(drawn);
         return changed.under(changed.load().photographed());
@@ -379,7 +384,7 @@ public enum Scenario {
                                             FaultKind.PAUSE))
                             .with(late(drawn.log())),
             Scenario::shortLogs),
-    /** Clones that get a copy of their own while writes to them are lost with their primary. */
+    /** Clones that are flattened while writes to them are lost with their primary. */
     STRANDED_GRAFTS(drawn ->
             drawn.on(4, 2, 1, 1)
                     .under(drawn.load().comparing(1, 0).grafted())
@@ -388,25 +393,25 @@ public enum Scenario {
                                     500 * SimWorld.MILLI,
                                     500 * SimWorld.MILLI,
                                     FaultKind.STRAND_PRIMARY))),
-    /** The same hosts, which abort first. */
+    /** As above, with hosts that abort first. */
     ABORTING_HOSTS(drawn -> impatient(drawn, HostStyle.NVME_WITH_ABORT)),
     /** Two hosts that preempt each other, while owners move and die and commands are late. */
     FOUGHT_OVER(drawn -> rightsThatChange(drawn, drawn.load().foughtOver())),
-    /** Two hosts that protect a volume from being written, in turn, under the same. */
+    /** Two hosts that take turns write-protecting a volume, under the same faults. */
     KEPT(drawn -> rightsThatChange(drawn, drawn.load().kept())),
     /** A volume is moved from host to host, while views lag and writes are slow. */
     REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped()));
 
-    /** In so many runs under anything hosts fight over a volume once. */
+    /** One in this many random runs has the reservation workload. */
     private static final int RUNS_PER_RIVALRY = 4;
 
-    /** In one of so many an operator takes snapshots. */
+    /** One in this many has the snapshot workload. */
     private static final int RUNS_PER_PHOTOGRAPHER = 3;
 
-    /** In one of so many an operator works on clones of his own. */
+    /** One in this many has the clone workload. */
     private static final int RUNS_PER_GRAFTER = 5;
 
-    /** In so many runs under anything an operator limits what hosts may ask once. */
+    /** One in this many has QoS limits. */
     private static final int RUNS_PER_LIMITS = 4;
 
     private final UnaryOperator<Options> options;
@@ -426,7 +431,7 @@ public enum Scenario {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** What a seed's run looks like. */
+    /** The parameters of a seed's run. */
     public Options options(long seed) {
         Options drawn = options.apply(Options.random(seed));
         boolean hasRivals = this == ANYTHING && seed % RUNS_PER_RIVALRY == 0;
@@ -475,7 +480,7 @@ public enum Scenario {
                 .under(
                         drawn.load()
                                 .busy(6, 20 * SimWorld.MILLI, 0.8, SimWorld.SECOND)
-                                // marks of comparisons stay behind
+                                // compare marks are not moved
                                 .comparing(drawn.load().hosts(), 0)
                                 .changingPools())
                 .with(
@@ -512,7 +517,7 @@ public enum Scenario {
                 .with(FaultInjector.Settings.of(4 * SimWorld.SECOND, SimWorld.SECOND, kinds));
     }
 
-    /** Slow disks, and clients that leave them no time. */
+    /** Slow disks and saturating clients. */
     private static Options hectic(Options drawn) {
         SimDisk.Settings disk =
                 new SimDisk.Settings(
@@ -537,7 +542,7 @@ public enum Scenario {
                 drawn.closeFormerStreams());
     }
 
-    /** One volume on two of four nodes, so that hosts use nodes that have nothing to do with it. */
+    /** One volume on two of four nodes, so that hosts also use nodes without a replica. */
     private static Options roaming(
             Options drawn, HostStyle style, long gapNanosMax, FaultKind... kinds) {
         return drawn.on(new Options.Cluster(4, 1, 2, 1, 1))
@@ -600,7 +605,7 @@ public enum Scenario {
                                 FaultKind.FREEZE_VIEW));
     }
 
-    /** A write takes its time, so that much is decided before it is on the disk. */
+    /** Slow writes, so that much happens before they are durable. */
     private static SimDisk.Settings slowDisks() {
         return new SimDisk.Settings(
                 SimWorld.MILLI,

@@ -16,8 +16,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which runs the tests make. System properties: {@code sim.seed} replays one seed, {@code
- * sim.program}, {@code sim.scenario} and {@code sim.mutant} narrow down what of; {@code sim.seeds}
+ * Selects the runs of the tests. System properties: {@code sim.seed} replays one seed, {@code
+ * sim.program}, {@code sim.scenario} and {@code sim.mutant} restrict the runs; {@code sim.seeds}
  * says how many there are (default 2,000), {@code sim.seconds} keeps drawing new ones for so long.
  * Without a seed there may be several scenarios, separated by commas, which take turns; {@code
  * sim.commit} replaces the id from which new ones are drawn, which is that of the commit's tree:
@@ -27,7 +27,7 @@ public final class Seeds {
     private static final int COUNT_DEFAULT = 2_000;
     private static final long FIXED_FIRST = 1_000;
 
-    /** Of so many runs one is of each program, fixed or new: half of them have volumes. */
+    /** The period with which programs alternate; half of the runs have volumes. */
     private static final int PROGRAM_EVERY = 4;
 
     private static final SimRandom FRESH = new SimRandom(commit().hashCode() * 0x9E3779B97F4A7C15L);
@@ -56,7 +56,7 @@ public final class Seeds {
                 .toList();
     }
 
-    /** The one mutant that is asked for, or null. */
+    /** The requested mutant, or null. */
     public static @Nullable Mutant mutant() {
         String name = System.getProperty("sim.mutant", "");
         if (name.isEmpty()) {
@@ -75,12 +75,12 @@ public final class Seeds {
                 : List.of(Program.valueOf(name.toUpperCase(Locale.ROOT)));
     }
 
-    /** How long to go on drawing seeds, in seconds; 0 means only {@link #forThisRun}. */
+    /** How long to keep drawing seeds, in seconds; 0 means only {@link #forThisRun}. */
     public static long seconds() {
         return Long.getLong("sim.seconds", 0L);
     }
 
-    /** Those that once found something, then fixed and new ones by turns. */
+    /** The regression seeds, then fixed and fresh seeds alternately. */
     public static List<Run> forThisRun() {
         List<Run> runs = new ArrayList<>();
         int count = Integer.getInteger("sim.seeds", COUNT_DEFAULT);
@@ -112,7 +112,10 @@ public final class Seeds {
         return FRESH.between(1_000_000, 999_999_999);
     }
 
-    /** A seed of any program under anything, or the very run: seed, program, scenario. */
+    /**
+     * Reads the regression list. A line is a seed for all programs, or a seed, program and
+     * scenario.
+     */
     private static List<Run> thatOnceFoundABug() {
         List<Run> runs = new ArrayList<>();
         InputStream list = Seeds.class.getResourceAsStream("/seeds.txt");

@@ -24,14 +24,14 @@ import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One host: its disks, which last, and the process that runs on it now. */
+/** One server: its disks, which persist, and its current process. */
 final class SimNode {
-    /** What each disk is told to hold; all weigh the same. */
+    /** The capacity that each disk reports; all have the same weight. */
     private static final long DISK_BYTES = 1L << 40;
 
     private static final long REGISTER_RETRY_NANOS = 500 * SimWorld.MILLI;
 
-    /** Everything that ends with a process. */
+    /** The state that ends with a process. */
     record Life(
             SimProcess process,
             SimMetadata metadata,
@@ -88,7 +88,7 @@ final class SimNode {
         return life;
     }
 
-    /** What its next process will register. */
+    /** The record that its next process will register. */
     NodeRecord record() {
         String address = "node" + id.value() + ":1";
         return new NodeRecord(
@@ -112,7 +112,7 @@ final class SimNode {
         return disks.stream().filter(disk -> !disk.hasFailed()).toList();
     }
 
-    /** A new process starts, with the disks that work; it may be without any. */
+    /** Starts a new process with the working disks, of which there may be none. */
     void start() {
         NodeRecord record = record();
         SimProcess process =
@@ -127,7 +127,8 @@ final class SimNode {
         SimTransport transport = cluster.network().transport(process);
         List<ChunkDevice> devices = new ArrayList<>();
         for (SimDisk disk : workingDisks()) {
-            // In any order: by how full its disks are a process chooses otherwise than the last.
+            // Shuffled, because a real process places groups by disk usage, which changes between
+            // starts.
             int place = cluster.world().random().nextInt(devices.size() + 1);
             devices.add(place, disk.open(process));
         }
@@ -165,7 +166,7 @@ final class SimNode {
         new Registration(process, metadata, record, devices).begin();
     }
 
-    /** Sees to it that the control state names this process, with the devices that work. */
+    /** Keeps this process and its working devices registered in the control state. */
     private static final class Registration {
         private final SimShard shard;
         private final SimMetadata metadata;
@@ -215,7 +216,7 @@ final class SimNode {
         }
     }
 
-    /** Its process asks for the ownership of a volume. */
+    /** Makes its process take over a volume. */
     void takeOwnership(VolumeId volume) {
         Life present = life;
         if (present == null) {

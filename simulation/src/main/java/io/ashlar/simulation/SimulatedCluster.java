@@ -46,7 +46,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A whole cluster in one thread: hosts, disks, wires, the control log, its users and its enemy. */
+/**
+ * A whole cluster in one thread: servers, disks, network, control log, workloads and fault
+ * injector.
+ */
 public final class SimulatedCluster
         implements FaultTarget,
                 SimulatedHost.Targets,
@@ -295,8 +298,8 @@ public final class SimulatedCluster
     }
 
     /**
-     * Has groups look for what hosts have overwritten since a layer was frozen for a move, or
-     * opened for another promise; they do so by themselves within the hour.
+     * Makes the groups reclaim blocks overwritten since a pool move or a durability change opened a
+     * layer; they would otherwise take up to an hour.
      */
     void freezeForAMoment() {
         if (options.load().changesPools() || options.cached()) {
@@ -337,7 +340,7 @@ public final class SimulatedCluster
         return bytes < Founding.fullBytes(options);
     }
 
-    /** An operator changes limits all the time, to less than hosts ask, until all heals. */
+    /** Keeps changing the QoS limits, to less than hosts demand, until the fault phase ends. */
     private void limit() {
         if (isHealing) {
             return;
@@ -347,7 +350,7 @@ public final class SimulatedCluster
         world.after(world.random().between(100 * SimWorld.MILLI, LIMITS_NANOS), this::limit);
     }
 
-    /** An operator has the first volume promise more than before. */
+    /** Switches the first volume to sync durability. */
     private void harden() {
         VolumeId volume = volumes.getFirst();
         SnapshotWorkload.Camera camera = camera();
@@ -401,7 +404,10 @@ public final class SimulatedCluster
         world.after(LEASE_CHECK_NANOS, this::checkLeases);
     }
 
-    /** Where an owner is gone, another node takes the volume: what hosts and operators cause. */
+    /**
+     * Lets another node take over each volume whose owner is gone, as host I/O or an operator
+     * would.
+     */
     private void plan() {
         for (VolumeId volume : volumes) {
             VolumeRecord record = log.newest().volumes().get(volume);
@@ -420,7 +426,7 @@ public final class SimulatedCluster
         return life != null && life.process().id().equals(record.owner());
     }
 
-    // What the parts ask for.
+    // Accessors for the simulation's components.
 
     public SimWorld world() {
         return world;
@@ -493,7 +499,7 @@ public final class SimulatedCluster
         return null;
     }
 
-    // What the enemy does.
+    // Operations for the fault injector.
 
     @Override
     public List<NodeId> nodes() {
@@ -666,7 +672,7 @@ public final class SimulatedCluster
         startScrub();
     }
 
-    /** The same; gives the job. */
+    /** Starts a scrub and returns its job id. */
     long startScrub() {
         return replanner.scrub();
     }
@@ -676,7 +682,7 @@ public final class SimulatedCluster
         replanner.disturbJobs();
     }
 
-    /** How the scrubs of all groups stand, as their primaries say. */
+    /** The scrub status of all groups, from their primaries. */
     Stream<ScrubStatus> scrubs() {
         return nodes.values().stream()
                 .map(SimNode::life)
@@ -698,7 +704,7 @@ public final class SimulatedCluster
         return true;
     }
 
-    /** Whether the loss of a disk might take what no other member of a group has. */
+    /** Whether losing a disk might lose data that no other member of a group has. */
     private boolean isLastCopy(NodeId node, DeviceId device) {
         for (PgConfig config : log.newest().placementGroups().values()) {
             Member member = config.members().get(node);
@@ -728,7 +734,7 @@ public final class SimulatedCluster
             SimDisk disk = host.disks().get(i);
             if (disk.hasFailed()) {
                 cutPower(node);
-                // It may have become the only member since: then it must be brought to life.
+                // It may have become the only member since; then it must be revived.
                 if (isLastCopy(node, disk.id())) {
                     disk.revive();
                 } else {
@@ -739,7 +745,7 @@ public final class SimulatedCluster
         }
     }
 
-    /** The process ended itself; what supervises it starts another, as systemd would. */
+    /** The process has halted itself; restarts it, as systemd would. */
     void processFailed(SimProcess process, String reason) {
         world.trace("%s gives up: %s", process, reason);
         NodeId node = process.id().node();
@@ -760,9 +766,9 @@ public final class SimulatedCluster
                 });
     }
 
-    // What a run does.
+    // The phases of a run.
 
-    /** Lets things go wrong for so long, beginning after a calm second. */
+    /** Runs the fault phase, after one second without faults. */
     public void runWithFaults() {
         world.runFor(SimWorld.SECOND);
         faults.start();
@@ -770,7 +776,7 @@ public final class SimulatedCluster
         faults.stop();
     }
 
-    /** Mends everything, and starts whatever is down. */
+    /** Ends all faults, and starts every node that is down. */
     public void healAllFaults() {
         volumes.forEach(volume -> growTo(volume, Founding.fullBytes(options)));
         isHealing = true;
@@ -801,7 +807,7 @@ public final class SimulatedCluster
         }
     }
 
-    /** Power goes everywhere at once, and comes back. */
+    /** Cuts power to all nodes at once, and restarts them. */
     public void cutAllPower() {
         world.trace("--- all power goes");
         nodes().forEach(this::cutPower);

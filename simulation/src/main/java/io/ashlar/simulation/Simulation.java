@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run from one seed: calm, faults, healing, convergence, a power cut by chance, and the checks.
+ * One run from one seed: warm-up, faults, healing, convergence, an optional power failure, and the
+ * checks.
  */
 public final class Simulation {
     private static final long CONVERGE_NANOS_MAX = 90 * SimWorld.SECOND;
@@ -14,7 +15,7 @@ public final class Simulation {
 
     private Simulation() {}
 
-    /** A failed run: what went wrong, and how to see it again. */
+    /** A failed run, with its cause and how to replay it. */
     public static final class Failure extends AssertionError {
         Failure(String message, @Nullable Throwable cause) {
             super(message, cause);
@@ -36,7 +37,7 @@ public final class Simulation {
         }
     }
 
-    /** Every line that a run traces, whether it fails or not; the last tells of a failure. */
+    /** The trace of a run; if it fails, the last line says so. */
     public static List<String> trace(long seed, Options options, NodeProgram program) {
         SimulatedCluster cluster = new SimulatedCluster(seed, options, program, true);
         try {

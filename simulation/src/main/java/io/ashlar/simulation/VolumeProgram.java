@@ -30,7 +30,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Groups and volumes that ship, put together as the daemon does it; hosts come from outside. */
+/**
+ * The production groups and volumes, assembled as in the daemon; simulated hosts connect to them.
+ */
 public final class VolumeProgram implements NodeProgram {
     private final ReplicationProgram replication;
     private static final SessionLimits SESSION_LIMITS =
@@ -71,7 +73,7 @@ public final class VolumeProgram implements NodeProgram {
                         () -> ClusterKeys.NONE, // no host here has a secret
                         groups::isDeaf,
                         groups::links,
-                        () -> 100, // no host here asks
+                        () -> 100, // no simulated host queries free space
                         VolumeSettings.defaults(),
                         rules);
         TargetContext target =
@@ -83,7 +85,7 @@ public final class VolumeProgram implements NodeProgram {
                         new SessionRegistry(),
                         new MemoryBudget(SESSIONS_BYTES_MAX),
                         byte[]::new, // no host here has a secret
-                        () -> 0, // nor asks for the time
+                        () -> 0, // no simulated host queries the time
                         sessionRules);
         return new Running() {
             @Override

@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Everything that was asked and answered, register by register. */
+/** All invocations and responses, per register. */
 public final class History {
     private final Map<String, List<Operation>> registers = new TreeMap<>();
     private long time;
     private long doneWrites;
     private long doneReads;
 
-    /** The next place in the order of all events. */
+    /** Returns the next logical time. */
     public long tick() {
         return ++time;
     }
 
-    /** The newest place in it. */
+    /** The current logical time. */
     public long now() {
         return time;
     }
 
-    /** A write begins. Values are unique, save zero, which is what a trim writes. */
+    /** A write begins. Values are unique, except zero, which is what a trim writes. */
     public Operation beginWrite(String register, long value, String note) {
         return begin(register, true, value, note);
     }
@@ -46,23 +46,23 @@ public final class History {
         readDone(operation, value, tick());
     }
 
-    /** The same for a read of which the value became known only after it had ended. */
+    /** For a read whose value became known only after it had ended. */
     public void readDone(Operation operation, long value, long at) {
         doneReads++;
         operation.finish(Operation.Outcome.DONE, at, value);
     }
 
-    /** It may have taken effect, but will not any more. */
+    /** The operation may have taken effect, but cannot from now on. */
     public void decidedUnknown(Operation operation) {
         operation.finish(Operation.Outcome.UNKNOWN, tick(), null);
     }
 
-    /** It must never have taken effect. */
+    /** The operation must never have taken effect. */
     public void refused(Operation operation) {
         operation.finish(Operation.Outcome.REFUSED, tick(), null);
     }
 
-    /** Whatever of these is undecided may not take effect from here on. */
+    /** Any of these operations that is still open must not take effect from now on. */
     public void decideNow(Iterable<Operation> operations) {
         long now = tick();
         for (Operation operation : operations) {
@@ -71,11 +71,11 @@ public final class History {
     }
 
     /**
-     * Acknowledged writes are lost, as they may be: from here on the register holds what it is said
-     * to. What was before is judged by itself; what is under way may have taken effect before or
-     * after, or both.
+     * Records a permitted loss of acknowledged writes: the register now holds the given value. The
+     * earlier history is checked separately; operations in flight may take effect before the loss,
+     * after it, or both.
      *
-     * @return the write that stands for what is left
+     * @return the write that represents the remaining value
      */
     public Operation lose(String register, long value) {
         List<Operation> before = new ArrayList<>();

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether the history of one register is linearizable. Where every value is written once, the zones
  * of Gibbons and Korach (Testing Shared Memories, 1997) decide it in {@code n log n}; where zeros
- * are written again and again by trims, a search after Wing and Gong, with memory, does.
+ * are written again and again by trims, a search after Wing and Gong, with memoization, does.
  */
 public final class Linearizability {
-    /** A written value and all that must hold while it is the register's. */
+    /** A written value, and the interval during which the register must hold it. */
     private static final class Zone {
         final long value;
         final Operation any;
@@ -46,7 +46,7 @@ public final class Linearizability {
         }
     }
 
-    /** A history that takes more is not decided but reported: see {@link #isLinearizable}. */
+    /** A history that needs more states is reported as undecidable: see {@link #isLinearizable}. */
     private static final int STATES_MAX = 2_000_000;
 
     private Linearizability() {}
@@ -69,7 +69,8 @@ public final class Linearizability {
             }
             Operation write = writes.get(operation.value());
             if (write == null) {
-                throw violation(register, "nobody wrote what was read", operation, null);
+                throw violation(
+                        register, "a value was read that was never written", operation, null);
             }
             if (write.outcome() == Operation.Outcome.REFUSED) {
                 throw violation(register, "a refused write was read", operation, write);
@@ -115,7 +116,7 @@ public final class Linearizability {
                     zones.computeIfAbsent(operation.value(), value -> new Zone(value, operation));
             zone.include(operation);
             if (operation.value() == 0) {
-                zone.firstEnd = 0; // what was there before the first event
+                zone.firstEnd = 0; // the initial value
             }
         }
         List<Zone> forward = new ArrayList<>();

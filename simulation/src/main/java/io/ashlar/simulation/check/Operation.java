@@ -3,7 +3,7 @@ package io.ashlar.simulation.check;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read or write of one register. Times are places in the order of all invocations and
+ * One read or write of one register. Times are positions in the order of all invocations and
  * responses, so no two are equal.
  */
 public final class Operation {
@@ -11,7 +11,7 @@ public final class Operation {
     public enum Outcome {
         /** It was answered: it took effect between invocation and response. */
         DONE,
-        /** Nobody knows; if it takes effect at all, then before its {@link #end}. */
+        /** The outcome is unknown; if it takes effect at all, then before its {@link #end}. */
         UNKNOWN,
         /** It was refused, and must never take effect. */
         REFUSED
@@ -63,25 +63,25 @@ public final class Operation {
         return outcome;
     }
 
-    /** Whether its client has heard of its outcome, or has given it up for good. */
+    /** Whether its client has received its outcome or abandoned it. */
     boolean isFinished() {
         return finished;
     }
 
-    /** Whether what was there was lost, rightly, while it was under way. */
+    /** Whether a permitted loss of writes occurred while it was in flight. */
     public boolean crossesLoss() {
         return crossesLoss;
     }
 
     /**
-     * Under way while acknowledged writes were lost, rightly: whatever its client will hear, it may
-     * have taken effect before that only.
+     * Marks it as in flight during a permitted loss: whatever its response, it may have taken
+     * effect only before the loss.
      */
     void crossLoss() {
         crossesLoss = true;
     }
 
-    /** What is known of it now, for the time before a loss. */
+    /** A copy for the history before a loss. */
     Operation beforeLoss() {
         Operation copy = new Operation(register, write, value, begin, note);
         copy.end = end;

@@ -9,7 +9,7 @@ public final class Violation extends AssertionError {
         this.invariant = invariant;
     }
 
-    /** Its name. */
+    /** The invariant's name. */
     public String invariant() {
         return invariant;
     }

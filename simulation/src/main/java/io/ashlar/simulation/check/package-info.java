@@ -1,4 +1,4 @@
-/** What is checked: the history of every register, and what the disks hold at each instant. */
+/** The checkers: the history of every register, and the contents of the disks at each instant. */
 @NullMarked
 package io.ashlar.simulation.check;
 

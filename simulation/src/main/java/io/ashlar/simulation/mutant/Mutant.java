@@ -17,13 +17,12 @@ import java.util.function.UnaryOperator;
  *
  * @param name names it, on the command line too
  * @param breaks what it breaks, for the table
- * @param program what its runs' nodes run
- * @param scenario the circumstances that its rule is there for
+ * @param program the nodes' software @param scenario the conditions that its rule exists for
  * @param groups the rules of the placement groups that are kept
  * @param fences the rules of the volumes that are kept
  * @param sessions the rules of iSCSI sessions that are kept
  * @param healing the rules of the control loop that are kept
- * @param flaw what is wrong with the world below
+ * @param flaw a fault in the models of disk, network or control log
  * @param seedsMax within so many seeds it is caught
  */
 public record Mutant(
@@ -100,7 +99,7 @@ public record Mutant(
                 seedsMax);
     }
 
-    /** Something below the protocols breaks its promise. */
+    /** A model below the protocols violates its contract. */
     static Mutant of(
             String name,
             String breaks,
@@ -120,13 +119,13 @@ public record Mutant(
                 seedsMax);
     }
 
-    /** The same in runs of another program. */
+    /** A copy that runs another program. */
     Mutant in(Program other) {
         return new Mutant(
                 name, breaks, other, scenario, groups, fences, sessions, healing, flaw, seedsMax);
     }
 
-    /** Also with this wrong below. */
+    /** A copy with an additional fault in the models. */
     Mutant and(UnaryOperator<Options> other) {
         return new Mutant(
                 name,

@@ -79,7 +79,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.HELD_COMMITTED, "ReturnOnAnotherDiskTest");
         for (HealingRules.Rule rule : HealingRules.Rule.values()) {
             if (rule != HealingRules.Rule.SCRUB_ALL) {
-                tests.put(rule, "HealingScheduleTest"); // which knows what the loop judged by
+                tests.put(rule, "HealingScheduleTest"); // it knows the control loop's inputs
             }
         }
         tests.put(HealingRules.Rule.LINKED_LEADS, "BrokenLinkTest");
@@ -91,7 +91,7 @@ public final class Mutants {
             List.of(
                     Mutant.of(
                             PgRules.Rule.LEASE_FROM_SENT,
-                            "a lease runs from the receipt of an answer that was long on its way",
+                            "a lease runs from the receipt of a delayed reply",
                             Scenario.BLIND_PRIMARY,
                             400),
                     Mutant.of(
@@ -101,12 +101,12 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.LEASE_WITHHELD,
-                            "a backup that petitions goes on answering the primary's beacons",
+                            "a backup that requests a takeover still replies to heartbeats",
                             Scenario.BLIND_PRIMARY,
                             400),
                     Mutant.of(
                             PgRules.Rule.GRACE,
-                            "a backup petitions at once",
+                            "a backup takes over without waiting for the grace period",
                             Scenario.ANYTHING,
                             20),
                     Mutant.of(
@@ -144,17 +144,17 @@ public final class Mutants {
                             200),
                     Mutant.of(
                             PgRules.Rule.LOAN_FROM_ASKED,
-                            "the right to read counts from an answer that was long on its way",
+                            "the right to read counts from a delayed reply",
                             Scenario.BLIND_BACKUP,
                             100),
                     Mutant.of(
                             PgRules.Rule.LOAN_OUTLIVED,
-                            "writes go on while a backup that was taken out may read",
+                            "writes continue while a removed backup holds a read lease",
                             Scenario.NEAR_READS,
                             50),
                     Mutant.of(
                             PgRules.Rule.LOAN_INHERITED,
-                            "a new primary knows nothing of who may read",
+                            "a new primary ignores its predecessor's read leases",
                             Scenario.BLIND_BACKUP,
                             100),
                     Mutant.of(
@@ -169,12 +169,12 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             PgRules.Rule.NEAR_DECIDED,
-                            "a backup shows what is undecided",
+                            "a backup returns uncommitted data",
                             Scenario.UNDECIDED_READS,
                             50),
                     Mutant.of(
                             PgRules.Rule.NEAR_CHECK,
-                            "a backup looks what is undecided before the data is fetched",
+                            "a backup checks for uncommitted writes before it reads the data",
                             Scenario.UNDECIDED_READS,
                             200));
 
@@ -192,7 +192,7 @@ public final class Mutants {
                             20),
                     Mutant.of(
                             PgRules.Rule.EPOCH_CHECK,
-                            "members take what an older lead sends",
+                            "members accept entries of an older term",
                             Scenario.LATE_RECONCILE,
                             400),
                     Mutant.of(
@@ -207,7 +207,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.RECONCILE_STABLE,
-                            "what reconcile writes counts before anybody has stored it",
+                            "reconcile entries count before they are stored",
                             Scenario.HALF_RECONCILED,
                             3000),
                     Mutant.of(
@@ -217,7 +217,7 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             PgRules.Rule.REQUEST_LEAD,
-                            "a late copy of a request is executed under a later lead",
+                            "a late copy of a request is executed in a later term",
                             Scenario.LATE_REQUESTS,
                             400),
                     Mutant.of(
@@ -245,7 +245,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.KEEP_DIRTY,
-                            "a half taught learner forgets what it lacks",
+                            "a learner forgets its missing ranges when a catch-up is interrupted",
                             Scenario.HALF_TAUGHT,
                             400),
                     Mutant.of(
@@ -261,7 +261,7 @@ public final class Mutants {
                             100),
                     Mutant.of(
                             PgRules.Rule.PROMOTE_LEVEL,
-                            "a learner is promoted before it is level",
+                            "a learner is promoted before it has caught up",
                             Scenario.LEARNERS,
                             50),
                     Mutant.of(
@@ -304,7 +304,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             PgRules.Rule.RESIGN_CLOSES,
-                            "a primary whose device has failed goes on to lead",
+                            "a primary whose device has failed stays primary",
                             Scenario.FAILING_DISKS,
                             400));
 
@@ -338,7 +338,7 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             FenceRules.Rule.BARRIER_FORCES,
-                            "a volume promises more, and has some of it only cached",
+                            "a volume switches to sync durability without a flush",
                             Scenario.CACHED_WRITES,
                             200),
                     Mutant.of(
@@ -348,7 +348,7 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             PgRules.Rule.SHRINK_FORCES,
-                            "who becomes the only member has some of it only cached",
+                            "the last remaining member does not fsync its cached writes",
                             Scenario.CACHED_WRITES,
                             100),
                     Mutant.of(
@@ -359,7 +359,7 @@ public final class Mutants {
                             .and(control(ControlFlaw.ANY_BOOT)),
                     Mutant.of(
                             "restart_alone",
-                            "who leads after a restart takes in who has lost power",
+                            "a new primary admits members that have lost power",
                             control(ControlFlaw.ANY_COMPANY),
                             Scenario.CACHED_WRITES,
                             400));
@@ -373,7 +373,7 @@ public final class Mutants {
                             100),
                     Mutant.of(
                             "job_index",
-                            "the loop's word on a job counts whatever has become of it",
+                            "the control loop's update of a job ignores concurrent changes",
                             control(ControlFlaw.JOB_AS_SEEN),
                             Scenario.JOBS,
                             100),
@@ -436,7 +436,7 @@ public final class Mutants {
                             100),
                     Mutant.of(
                             FenceRules.Rule.NO_RESUBMIT,
-                            "a refused command is sent again in the host's stead",
+                            "a refused command is retried on the host's behalf",
                             Scenario.IMPATIENT_HOSTS,
                             100));
 
@@ -454,7 +454,7 @@ public final class Mutants {
                             300),
                     Mutant.of(
                             FenceRules.Rule.HAND_OVER_FROZEN,
-                            "an owner goes on to admit after it has handed over",
+                            "an owner keeps admitting after it has handed over",
                             Scenario.LEFT_NODES,
                             20),
                     Mutant.of(
@@ -474,7 +474,7 @@ public final class Mutants {
                             300),
                     Mutant.of(
                             FenceRules.Rule.MOVE_OUTCOME,
-                            "an owner admits while nobody knows what became of its move",
+                            "an owner admits while the outcome of its move is unknown",
                             Scenario.LATE_MOVES,
                             200));
 
@@ -559,7 +559,7 @@ public final class Mutants {
             List.of(
                     Mutant.of(
                             FenceRules.Rule.BARRIER_DRAIN,
-                            "a volume is frozen while writes to it are under way",
+                            "a volume is frozen while writes to it are in flight",
                             Scenario.SNAPSHOTS,
                             200),
                     Mutant.of(
@@ -582,7 +582,7 @@ public final class Mutants {
                             .in(Program.VOLUMES),
                     Mutant.of(
                                     PgRules.Rule.FLATTEN_COPIES,
-                                    "a clone is cut off from what it rests on before it has a copy",
+                                    "a clone is cut off from its parent before it has a copy",
                                     Scenario.GRAFTS,
                                     50)
                             .in(Program.GROUPS),
@@ -712,7 +712,7 @@ public final class Mutants {
                             400),
                     Mutant.of(
                             "gap",
-                            "a device that had no room for one entry takes the next",
+                            "a full device rejects one entry and accepts the next",
                             disk(SimDisk.Flaw.TAKES_WHAT_FOLLOWS_A_GAP),
                             Scenario.FULL_DISKS,
                             200),
@@ -724,7 +724,7 @@ public final class Mutants {
                             20),
                     Mutant.of(
                             "unverified",
-                            "damaged blocks are read as if they were whole",
+                            "corrupt blocks are read without verification",
                             disk(SimDisk.Flaw.DOES_NOT_VERIFY),
                             Scenario.BIT_ROT,
                             50),

@@ -1,4 +1,4 @@
-/** What is broken on purpose, to show that the simulation would notice: docs/simulation.md. */
+/** Deliberate faults, which prove that the simulation detects them: docs/simulation.md. */
 @NullMarked
 package io.ashlar.simulation.mutant;
 

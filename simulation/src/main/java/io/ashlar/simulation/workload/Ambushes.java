@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Faults that wait for their moment: several of the simple ones in the order in which they once
- * hurt some draft of the protocols. Chance alone would take thousands of runs to repeat them.
+ * Targeted faults: sequences of simple faults that once broke a draft of the protocols. Random
+ * faults would need thousands of runs to reproduce them.
  */
 final class Ambushes {
     private static final long TEACHER_POLL_NANOS = 10 * SimWorld.MILLI;
@@ -46,7 +46,7 @@ final class Ambushes {
         }
     }
 
-    /** Longer than the grace, so that others lead by the time it is back. */
+    /** Lasts longer than the grace period, so that another node is primary when it returns. */
     void isolateBlind(NodeId primary) {
         long away = random.between(2_000, 4_500) * SimWorld.MILLI;
         blind(primary, away + random.between(100, 3_000) * SimWorld.MILLI);
@@ -71,7 +71,7 @@ final class Ambushes {
                 });
     }
 
-    /** It is taken out meanwhile; what it was promised before reaches it after that. */
+    /** The backup is removed meanwhile; a read lease granted earlier reaches it afterwards. */
     void delayAnswersToBackup(NodeId primary) {
         NodeId backup = faults.other(primary);
         long late = random.between(1_700, 3_500) * SimWorld.MILLI;
@@ -79,7 +79,7 @@ final class Ambushes {
         target.network().stall(primary, backup, late);
     }
 
-    /** The others take the lead after a grace, and nobody tells these two. */
+    /** The others take over after the grace period, without these two learning of it. */
     void isolatePair(NodeId primary) {
         NodeId beside = faults.other(primary);
         long away = random.between(2_500, 5_000) * SimWorld.MILLI;
@@ -99,7 +99,7 @@ final class Ambushes {
         }
     }
 
-    /** The new primary finds it silent at once, and takes it out without a word. */
+    /** The new primary immediately finds the backup unresponsive, and removes it without notice. */
     void handOverBeside(NodeId primary) {
         NodeId backup = faults.other(primary);
         long silent = random.between(1_500, 2_000) * SimWorld.MILLI;
@@ -115,7 +115,7 @@ final class Ambushes {
                 () -> {
                     blind(backup, away - silent);
                     for (int i = 0; i < 4; i++) {
-                        target.preferAnotherPrimary(); // some other one, sooner or later
+                        target.preferAnotherPrimary(); // eventually picks another one
                     }
                 });
     }
@@ -133,7 +133,10 @@ final class Ambushes {
         faults.restartAtOnce(beside);
     }
 
-    /** Who leads meanwhile dies, too, so that the first one leads again when the request comes. */
+    /**
+     * The interim primary dies too, so that the first one is primary again when the request
+     * arrives.
+     */
     void lateRequest(VolumeId volume, NodeId primary) {
         NodeId asker = target.owner(volume);
         if (isRequestLate) {
@@ -142,7 +145,7 @@ final class Ambushes {
         if (asker.equals(primary)) {
             NodeId other = faults.other(primary);
             if (target.isUp(other)) {
-                target.moveOwner(volume, other); // for the next time
+                target.moveOwner(volume, other); // prepares the next attempt
             }
             return;
         }
@@ -191,13 +194,13 @@ final class Ambushes {
         }
         NodeId other = faults.other(primary);
         if (target.isUp(other)) {
-            target.moveOwner(volume, other); // for the next time
+            target.moveOwner(volume, other); // prepares the next attempt
         }
     }
 
     /**
-     * Hosts use a node that has nothing to do with the volume, which stops reading. They go on by
-     * others. About the time at which it reads on, the volume changes its owner.
+     * Hosts use a node without a replica, which then pauses, and they fail over. At about the time
+     * it resumes, the volume changes its owner.
      */
     void leaveNode(VolumeId volume) {
         List<NodeId> bystanders = target.bystanders();
@@ -229,7 +232,7 @@ final class Ambushes {
         }
     }
 
-    /** By plan, or not; to anybody but one. */
+    /** Moves the volume by handover or takeover, to any node except one. */
     private void changeOwner(VolumeId volume, NodeId except) {
         List<NodeId> able = others(except);
         able.remove(target.owner(volume));
@@ -297,7 +300,7 @@ final class Ambushes {
         restartsNextMember = true;
     }
 
-    /** A group's primary has handed over, of which nobody has heard yet. */
+    /** A group's primary has handed over; no node has seen that yet. */
     void onHandOver(NodeId former) {
         if (!blindsNextFormer || !target.isUp(former)) {
             return;
@@ -310,7 +313,7 @@ final class Ambushes {
                 away, () -> others(former).forEach(each -> faults.healBoth(former, each)));
     }
 
-    /** A group has a new member, of which nobody has heard yet. */
+    /** A group has a new member; no node has seen that yet. */
     void onNewMember(NodeId added, Collection<NodeId> members) {
         if (!restartsNextMember || !members.stream().allMatch(target::isUp)) {
             return;
@@ -325,7 +328,7 @@ final class Ambushes {
                 });
     }
 
-    /** A group has a new primary, of which nobody has heard yet. */
+    /** A group has a new primary; no node has seen that yet. */
     void onNewPrimary(NodeId primary) {
         if (!hidesNextPrimary || !target.isUp(primary)) {
             return;

@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads on every node, by what its view says of the volumes, as if it owned them: so each backup
- * answers reads all the time, whatever becomes of it. What it gets must be as true as what owners
- * get, as long as no volume gets another layer or another place.
+ * Reads the volumes on every node, according to its view and as if it owned them, so that each
+ * backup keeps serving local reads under every fault. The results must be linearizable like an
+ * owner's, as long as no volume changes its layers or its pool.
  */
 public final class Bystander {
     private static final long PAUSE_NANOS_MIN = SimWorld.MILLI;

@@ -38,13 +38,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator with volumes that nobody else uses. He writes and discards, takes snapshots, clones
- * them and the clones, rolls back, formats, grows, shrinks and deletes, one thing at a time in each
- * volume, while everything around him breaks. So plain memory says what each volume and each
- * snapshot must show (docs/protocol.md, "Layers").
+ * A workload on volumes that no host uses. It writes, discards, snapshots, clones, rolls back,
+ * formats, grows, shrinks and deletes, one operation at a time per volume, while faults are
+ * injected. An in-memory model therefore gives the expected contents of every volume and snapshot
+ * (docs/protocol.md, "Layers").
  */
 public final class CloneWorkload {
-    /** What he uses of the cluster. */
+    /** The workload's access to the cluster. */
     public interface Ground {
         ControlState newest();
 
@@ -55,34 +55,36 @@ public final class CloneWorkload {
         Outcome submit(Command command);
     }
 
-    /** A process by which he reads and writes. */
+    /** A process through which the workload reads and writes. */
     public record Tools(SimProcess process, BlockGroups groups, Shard shard) {}
 
-    /** A place of a volume, in its newest layer or in a snapshot's. */
+    /** A region of a volume, in its newest layer or in a snapshot's. */
     private record Place(long layer, int region) {}
 
     private static final class Volume {
-        /** Asks all that is asked under an access epoch, as an owner does; null at first. */
+        /** Sends all requests of one access epoch, as an owner does; null at first. */
         @Nullable Tools tools;
 
         final VolumeId id;
 
-        /** Of each region of each chunk; {@link #ANYTHING} where no member has it intact. */
+        /**
+         * The value of each region of each chunk; {@link #ANYTHING} where no member has it intact.
+         */
         long[] values;
 
-        /** What they were, by frozen layer. */
+        /** The values at each frozen layer. */
         final SortedMap<Long, long[]> snapshots = new TreeMap<>();
 
-        /** Places that are to be looked at before anything else happens. */
+        /** Regions to verify before any other operation. */
         final Deque<Place> toSee = new ArrayDeque<>();
 
-        /** Where nobody knows whether the newest write took effect, or -1. */
+        /** The region whose newest write has an unknown outcome, or -1. */
         int doubtful = -1;
 
-        /** That write. */
+        /** The value of that write. */
         long perhaps;
 
-        /** Counts what is begun, so that a late answer is known. */
+        /** Counts the requests, so that a late reply is recognized. */
         long turn;
 
         boolean isBusy;
@@ -108,7 +110,7 @@ public final class CloneWorkload {
     private final int chunkBytes;
     private final List<Volume> volumes = new ArrayList<>();
 
-    /** Above all that hosts write, so that nobody takes one for the other. */
+    /** Above all values that hosts write, so that the two cannot be confused. */
     private long lastValue = 1L << 32;
 
     private int names;
@@ -264,8 +266,8 @@ public final class CloneWorkload {
     }
 
     /**
-     * Preferably a clone in which one place shows through, and writes there meanwhile: what is
-     * found there then may be lost with its primary.
+     * Prefers a clone with one inherited region, and writes there during the flatten: the write
+     * that the flatten finds may then be lost with its primary.
      */
     private void flatten(Volume any) {
         Volume volume =
@@ -284,7 +286,7 @@ public final class CloneWorkload {
         }
     }
 
-    /** The places of a volume that are not zero. */
+    /** The regions of a volume that are not zero. */
     private static int[] shown(Volume volume) {
         return IntStream.range(0, volume.values.length)
                 .filter(i -> volume.values[i] != 0)
@@ -299,7 +301,7 @@ public final class CloneWorkload {
         }
     }
 
-    /** To the end of some place, and then larger again by what is left of its chunk. */
+    /** Shrinks to the end of a region, and then grows to the end of its chunk again. */
     private void shrink(Volume volume) {
         VolumeRecord before = record(volume);
         Region last = region(volume, random.nextInt(volume.values.length));
@@ -355,7 +357,7 @@ public final class CloneWorkload {
         return isDeleted;
     }
 
-    /** Whether it was done; what others still need is kept by right. */
+    /** Whether the command was applied; a rejection because of dependents is correct. */
     private boolean isApplied(Command command) {
         Outcome outcome = ground.submit(command);
         world.trace("%s: %s", command, outcome);
@@ -510,7 +512,7 @@ public final class CloneWorkload {
         watch(volume, turn, tools.process());
     }
 
-    /** What a process had asked when it died may still come: everything older is shut out. */
+    /** A dead process's request may still arrive, so older access epochs are fenced. */
     private void watch(Volume volume, long turn, SimProcess process) {
         world.after(
                 LOOK_NANOS,
@@ -560,7 +562,7 @@ public final class CloneWorkload {
                 });
     }
 
-    // ---- places
+    // ---- regions
 
     private TreeSet<PgId> groups(Volume volume) {
         TreeSet<PgId> groups = new TreeSet<>();
@@ -604,21 +606,21 @@ public final class CloneWorkload {
         return places;
     }
 
-    // ---- the end
+    // ---- final checks
 
-    /** Looks at everything that there is; nothing is changed meanwhile. */
+    /** Queues a check of every region; nothing is changed meanwhile. */
     public void lookAtAll() {
         volumes.forEach(volume -> volume.toSee.addAll(places(volume)));
     }
 
-    /** Whether everything was looked at, and nothing is under way. */
+    /** Whether all checks are done and no request is in flight. */
     public boolean isAtRest() {
         return volumes.stream()
                 .allMatch(
                         volume -> !volume.isBusy && volume.toSee.isEmpty() && volume.doubtful < 0);
     }
 
-    /** Deletes everything: clones before what they rest on. */
+    /** Deletes everything, clones before their parents. */
     public void deleteAll() {
         while (!volumes.isEmpty()) {
             boolean isLess = false;

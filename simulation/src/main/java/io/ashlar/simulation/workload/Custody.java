@@ -6,8 +6,8 @@ import io.ashlar.simulation.world.SimWorld;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges {@link Keeper}s (F4). From the answer to whoever protects the volume until that one asks
- * to end it, no write is done that was sent in between, and all reads find the same.
+ * Checks {@link Keeper}s (F4). From the response to a host that sets write protection until it asks
+ * to clear it, no write sent in between succeeds, and all reads return the same value.
  */
 public final class Custody {
     /** No window is open. */
@@ -47,7 +47,7 @@ public final class Custody {
         keeper = host;
     }
 
-    /** It has heard that the volume is protected. */
+    /** The host has received the confirmation of the protection. */
     void begins() {
         isProtected = true;
         windows++;
@@ -55,19 +55,19 @@ public final class Custody {
         world.trace("%s has protected the volume", keeper);
     }
 
-    /** It is about to ask for the end of that. */
+    /** The host is about to clear the protection. */
     void ends() {
         isProtected = false;
         isEnding = true;
     }
 
-    /** It has heard that this is done. */
+    /** The host has received the confirmation of that. */
     void over() {
         isEnding = false;
         keeper = null;
     }
 
-    /** For what is sent now. */
+    /** The current window, for a command that is sent now. */
     long window() {
         return isProtected ? windows : NONE;
     }

@@ -25,20 +25,20 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A path with the least of a front end at its far end: bytes in order, a receive queue that empties
- * at its own pace, stamps, pings. A host that gives it up leaves what it has sent on its way, as
- * iSCSI initiators do.
+ * A path with a minimal front end: an ordered byte stream, a receive queue that drains at its own
+ * pace, stamps and pings. When a host abandons it, what was sent stays in transit, as with iSCSI
+ * initiators.
  */
 final class DirectPath implements HostPath {
     private static final int COMMAND_BYTES = 4096;
 
-    /** How often the network holds a command back, with all that follows it. */
+    /** Probability that the network delays a command, and everything after it. */
     private static final double DELAY_CHANCE = 0.004;
 
-    /** As the NVMe front end looks at idle sockets. */
+    /** The interval at which the NVMe front end polls idle sockets. */
     private static final long LOOK_NANOS = 2 * SimWorld.SECOND;
 
-    /** What travels from the host. */
+    /** Messages from the host. */
     private sealed interface Bytes {
         record Command(long tag, IoRequest request) implements Bytes {}
 
@@ -49,7 +49,7 @@ final class DirectPath implements HostPath {
 
         record Reset(VolumeId volume, long tag) implements Bytes {}
 
-        /** A NOP-Out or keep-alive: is anybody there? */
+        /** A NOP-Out or keep-alive. */
         record AreYouThere() implements Bytes {}
 
         record Pong(Runnable answered) implements Bytes {}
@@ -70,10 +70,10 @@ final class DirectPath implements HostPath {
     private final ArrayDeque<Bytes> received = new ArrayDeque<>();
     private final Map<Long, Long> commandOfTag = new HashMap<>();
 
-    /** What the host was told. */
+    /** The volume sizes reported to the host. */
     private final Map<VolumeId, Long> sizes = new HashMap<>();
 
-    /** Numbers of commands whose answers the host has, and has not said so. */
+    /** Commands whose responses the host has received but not acknowledged. */
     private List<Long> unconfirmed = new ArrayList<>();
 
     private long readAtNanos;
@@ -84,7 +84,7 @@ final class DirectPath implements HostPath {
     private @Nullable HostConnection connection;
 
     /**
-     * @param port tells the host's paths to one node apart
+     * @param port distinguishes the host's paths to one node
      */
     DirectPath(
             HostStyle style,
@@ -170,7 +170,7 @@ final class DirectPath implements HostPath {
         if (!style.answersPings()) {
             toNode.dropSendBuffer();
         }
-        // The target learns of it sooner or later, if the cable is whole.
+        // The target notices eventually, if the link is up.
         world.after(
                 random.skewed(SimWorld.MILLI, 10 * SimWorld.SECOND),
                 () -> process.after(0, () -> shard.execute(this::close)));
@@ -183,7 +183,7 @@ final class DirectPath implements HostPath {
         });
     }
 
-    /** The front end reads at its own pace; now and then it is long in coming. */
+    /** The front end reads at its own pace, with occasional long stalls. */
     private void readSoon() {
         long wait =
                 random.chance(style.stallChance())
@@ -203,7 +203,7 @@ final class DirectPath implements HostPath {
                 }));
     }
 
-    // ---- the front end's end
+    // ---- the front end's side
 
     private void onLogin() {
         if (!service.isReady()) {
@@ -258,12 +258,12 @@ final class DirectPath implements HostPath {
         });
     }
 
-    /** A NOP-In: the host answers behind all that it has sent. */
+    /** A NOP-In: the host's reply follows everything that it has sent. */
     private void ping(Runnable answered) {
         answer(() -> post(new Bytes.Pong(answered)));
     }
 
-    /** Tells that nothing lies unread, if that is so; what does is read in its time. */
+    /** Reports an empty receive queue, if it is empty. */
     private void look() {
         HostConnection open = connection;
         if (open != null && received.isEmpty()) {
@@ -301,7 +301,7 @@ final class DirectPath implements HostPath {
             case Bytes.Abort(long tag) -> {
                 Long command = commandOfTag.get(tag);
                 if (command == null) {
-                    // Its answer went before; nothing of it is left here.
+                    // The command has already completed.
                     answer(() -> listener.onAborted(this, tag));
                 } else {
                     nexus.abort(command, () -> answer(() -> listener.onAborted(this, tag)));
@@ -327,9 +327,7 @@ final class DirectPath implements HostPath {
         }
     }
 
-    /**
-     * What a host sees as unit attentions; only changes of paths and sizes make it do something.
-     */
+    /** Events that a host sees as unit attentions; it reacts only to changes of paths and sizes. */
     private void onEvent(AssociationEvent event) {
         if (event instanceof AssociationEvent.PathsChanged) {
             answer(() -> listener.onPathsChanged(this));

@@ -9,19 +9,18 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Breaks the cluster at random, within what the cluster is to survive, and mends it again. */
+/** Injects random faults that the cluster must survive, and ends them again. */
 public final class FaultInjector {
     /**
-     * What goes wrong, and how often.
+     * The faults of a run, and their timing. @param kinds the enabled faults
      *
-     * @param kinds what goes wrong in this run
      * @param gapNanosMin shortest time between two faults
      * @param gapNanosMax longest time between two faults
      * @param lengthNanosMax how long a fault lasts at most
      */
     public record Settings(
             Set<FaultKind> kinds, long gapNanosMin, long gapNanosMax, long lengthNanosMax) {
-        /** Some of the kinds, at some pace. */
+        /** Random kinds at a random rate. */
         public static Settings random(SimRandom random) {
             Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
             double share = random.pick(List.of(0.3, 0.6, 0.9));
@@ -47,7 +46,7 @@ public final class FaultInjector {
                     random.pick(List.of(1_000L, 4_000L, 9_000L)) * SimWorld.MILLI);
         }
 
-        /** These kinds, at a pace that lets each show what it does. */
+        /** These kinds, at a rate that lets each take effect. */
         public static Settings of(long gapNanosMax, long lengthNanosMax, FaultKind... kinds) {
             return new Settings(
                     EnumSet.copyOf(List.of(kinds)), gapNanosMax / 30, gapNanosMax, lengthNanosMax);
@@ -64,7 +63,7 @@ public final class FaultInjector {
     private final List<FaultKind> kinds;
     private final Ambushes ambushes;
 
-    /** Chooses the one node whose disks lose bits. */
+    /** Selects the one node whose disks suffer bit rot. */
     private final long decaying;
 
     private boolean stopped;
@@ -85,7 +84,7 @@ public final class FaultInjector {
         world.after(gap(), this::next);
     }
 
-    /** Nothing new goes wrong; what went wrong is for the caller to heal. */
+    /** Injects no more faults; the caller heals the current ones. */
     public void stop() {
         stopped = true;
     }
@@ -310,21 +309,21 @@ public final class FaultInjector {
         return random.pick(target.primaries());
     }
 
-    /** Called when a group has a new primary, before anybody has heard of it. */
+    /** Called when a group has a new primary, before any node has seen that. */
     public void onNewPrimary(NodeId primary) {
         if (!stopped) {
             ambushes.onNewPrimary(primary);
         }
     }
 
-    /** Called when a group's primary has handed over, before anybody has heard of it. */
+    /** Called when a group's primary has handed over, before any node has seen that. */
     public void onHandOver(NodeId former) {
         if (!stopped) {
             ambushes.onHandOver(former);
         }
     }
 
-    /** Called when a group has a new member, before anybody has heard of it. */
+    /** Called when a group has a new member, before any node has seen that. */
     public void onNewMember(NodeId added, Collection<NodeId> members) {
         if (!stopped) {
             ambushes.onNewMember(added, members);
@@ -335,7 +334,7 @@ public final class FaultInjector {
         return stopped;
     }
 
-    // ---- what kinds have in common
+    // ---- shared helpers
 
     void after(long nanos, Runnable action) {
         world.after(nanos, action);

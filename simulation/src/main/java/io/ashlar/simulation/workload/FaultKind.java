@@ -4,9 +4,9 @@ import static io.ashlar.simulation.workload.FaultKind.Frequency.OFTEN;
 import static io.ashlar.simulation.workload.FaultKind.Frequency.RARE;
 
 /**
- * What can go wrong. A new kind is one line here, with how often runs have it, and one case in
- * {@link FaultInjector}. Everything in here is survived: what nobody could survive (the loss of all
- * copies, clocks beyond the bound) is a mutant of the test bed.
+ * The kinds of faults. A new kind needs a constant here, with its frequency, and a case in {@link
+ * FaultInjector}. The cluster must survive all of them; unsurvivable faults (the loss of all
+ * replicas, clock drift beyond the bound) are mutants.
  */
 public enum FaultKind {
     KILL(OFTEN),
@@ -17,12 +17,12 @@ public enum FaultKind {
     POWER_CUT_OF_ALL(OFTEN),
     /** A process stops between two steps. */
     PAUSE(OFTEN),
-    /** A process stops in the middle of a step: what it does in it comes out when it goes on. */
+    /** A process pauses in the middle of a step, whose output appears when it resumes. */
     PAUSE_IN_STEP(OFTEN),
     /** Packets pass in one direction only. */
     CUT_ONE_WAY(OFTEN),
     CUT_BOTH_WAYS(OFTEN),
-    /** A node is heard, and hears nobody. */
+    /** A node can send but not receive. */
     DEAFEN(OFTEN),
     ISOLATE(OFTEN),
     STALL(OFTEN),
@@ -35,9 +35,11 @@ public enum FaultKind {
     MOVE_PLANNED(OFTEN),
     /** A disk is nearly full, then perhaps full, and empties again. */
     FILL_DISK(RARE),
-    /** A block no longer matches its checksum. One node's disks only, else all copies might go. */
+    /**
+     * A block no longer matches its checksum. Only on one node, so that not all replicas are hit.
+     */
     FLIP_BITS(RARE),
-    /** Not a fault, but what an operator does about them: a deep scrub, and a wish for jobs. */
+    /** Not a fault but an operator's reaction: a deep scrub, and a random change of a job. */
     SCRUB(OFTEN),
     /** A disk is lost with all that it held, and an empty one takes its place. Once in a run. */
     REPLACE_DISK(OFTEN),
@@ -45,56 +47,69 @@ public enum FaultKind {
      * A disk fails under the running process, until an empty one takes its place. Once in a run.
      */
     FAIL_DISK(OFTEN),
-    /** A primary that is cut off and sees nothing new, until it is back. */
+    /** A primary is partitioned, with a frozen view. */
     ISOLATE_PRIMARY_BLIND(OFTEN),
-    /** Answers to a primary are on their way for long, while it is deposed and sees nothing. */
+    /** Replies to a primary are delayed, while it is deposed and its view is frozen. */
     DELAY_ANSWERS_TO_BLIND_PRIMARY(OFTEN),
-    /** A primary loses its backups, goes on for a moment, and dies. */
+    /** A primary loses its backups, continues briefly, and dies. */
     STRAND_PRIMARY(OFTEN),
-    /** A primary dies while it teaches. */
+    /** A primary dies during a catch-up. */
     KILL_TEACHER(OFTEN),
     /** A new primary's first messages to one node are late, and it is deposed meanwhile. */
     DELAY_NEW_PRIMARY(OFTEN),
-    /** A request to a primary is long on its way, which is deposed and leads again meanwhile. */
+    /** A request is delayed, while its primary is deposed and becomes primary again. */
     LATE_REQUEST(OFTEN),
-    /** An owner's requests are on their way to a blind primary while another becomes the owner. */
+    /**
+     * An owner's requests to a primary with a frozen view are delayed, while another node becomes
+     * the owner.
+     */
     STALL_DEPOSED_OWNER(OFTEN),
-    /** What an owner asks of a primary is long on its way. */
+    /** An owner's requests to a primary are delayed. */
     STALL_OWNER(OFTEN),
-    /** Hosts leave a node that stands still, and the volume moves about meanwhile. */
+    /** Hosts fail over from a paused node, while the volume moves. */
     LEAVE_NODE(OFTEN),
-    /** A node restarts at once, beside a primary that sees and reaches nothing else. */
+    /**
+     * A node restarts immediately, next to a primary that has a frozen view and reaches no other
+     * node.
+     */
     RESTART_BESIDE_BLIND_PRIMARY(OFTEN),
     /** The planner wants another primary for a group. */
     PREFER_ANOTHER(OFTEN),
     /** The planner moves a replica of a group. */
     MOVE_TARGETS(OFTEN),
-    /** The planner moves a replica of a group and changes its mind at once. */
+    /** The planner moves a replica of a group and reverts that immediately. */
     FLICKER_TARGETS(OFTEN),
     /** A primary that has handed over is cut off and does not see it. */
     HAND_OVER_BLIND(OFTEN),
-    /** All members of a group restart when one has just joined, which sees the past at first. */
+    /** All members of a group restart just after one has joined, which starts with an old view. */
     RESTART_WITH_NEW_MEMBER(OFTEN),
     /** A node is drained, for a while. */
     DRAIN(OFTEN),
-    /** A disk has no room for a moment, again and again. */
+    /** A disk is repeatedly full for a moment. */
     FLICKER_ROOM(Frequency.ON_REQUEST),
-    /** A disk answers nothing for a while, and reports no error. */
+    /** A disk hangs for a while, without an error. */
     HANG_DISK(Frequency.ON_REQUEST),
-    /** What a primary sends to a backup is long on its way, which is taken out and sees nothing. */
+    /**
+     * A primary's messages to a backup are delayed, while that is removed and its view is frozen.
+     */
     DELAY_ANSWERS_TO_BLIND_BACKUP(Frequency.ON_REQUEST),
-    /** A primary and one backup are cut off together and see nothing new, while others go on. */
+    /**
+     * A primary and one backup are partitioned together with frozen views, while the others
+     * continue.
+     */
     ISOLATE_PAIR_BLIND(Frequency.ON_REQUEST),
-    /** A backup has long been silent to another one when that gets the lead, and sees nothing. */
+    /**
+     * A backup with a frozen view has long been unreachable from another when that becomes primary.
+     */
     HAND_OVER_BESIDE_BLIND_BACKUP(Frequency.ON_REQUEST);
 
-    /** In which share of the runs a kind is. */
+    /** How many of the runs enable a kind. */
     enum Frequency {
         ALWAYS,
-        /** In the run's own share of the kinds. */
+        /** With the probability that the run has drawn. */
         OFTEN,
         RARE,
-        /** Where a scenario names it. */
+        /** Only in scenarios that name it. */
         ON_REQUEST
     }
 

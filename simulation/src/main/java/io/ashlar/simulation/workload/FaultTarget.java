@@ -6,13 +6,13 @@ import io.ashlar.simulation.world.SimNetwork;
 import java.util.List;
 import java.util.Optional;
 
-/** The cluster as its enemy sees it. */
+/** The fault injector's interface to the cluster. */
 public interface FaultTarget {
     List<NodeId> nodes();
 
     List<VolumeId> volumes();
 
-    /** Names of the hosts on the wires; none if owners work by themselves. */
+    /** The network ids of the hosts; empty if simulated owners generate the load. */
     List<NodeId> hosts();
 
     SimNetwork network();
@@ -22,16 +22,16 @@ public interface FaultTarget {
     /** The node that owns a volume in the newest state. */
     NodeId owner(VolumeId volume);
 
-    /** The nodes that lead a group in the newest configurations. */
+    /** The primaries in the newest configurations. */
     List<NodeId> primaries();
 
     /** Nodes that are up, own no volume and hold no group. */
     List<NodeId> bystanders();
 
-    /** A node that teaches a learner now, if there is one. */
+    /** A node that is the source of a catch-up, if there is one. */
     Optional<NodeId> teacher();
 
-    /** The process ends; what the operating system holds for it stays. */
+    /** Kills the process; the page cache survives. */
     void kill(NodeId node);
 
     /** The host loses power, and with it what was not on stable storage. */
@@ -49,52 +49,57 @@ public interface FaultTarget {
 
     void freezeView(NodeId node, long nanos);
 
-    /** The node asks for the ownership of a volume. */
+    /** Makes the node take over a volume. */
     void moveOwner(VolumeId volume, NodeId to);
 
-    /** The volume's owner is asked to move it there by plan. */
+    /** Asks the volume's owner to hand it over. */
     void planMove(VolumeId volume, NodeId to);
 
-    /** The planner wants some group to be led by another. */
+    /** Gives a random group another preferred primary. */
     void preferAnotherPrimary();
 
-    /** The planner wants some group to lie elsewhere. */
+    /** Moves a replica of a random group. */
     void moveTargets();
 
-    /** The same, and soon afterwards as it was. */
+    /** Moves a replica, and reverts that shortly after. */
     void moveTargetsAndBack(long afterNanos);
 
-    /** What the node has shall move to others. */
+    /** Drains the node. */
     void drain(NodeId node);
 
     void undrain(NodeId node);
 
-    /** Its disks answer nothing for so long. */
+    /** Hangs the node's disks for this long. */
     void hangDisk(NodeId node, long nanos);
 
     void fillDisk(NodeId node, boolean nearlyFull, boolean full);
 
-    /** Bits of a block flip, on a disk of the node; of one node only, else all copies might go. */
+    /**
+     * Corrupts a block on a disk of the node; use one node only, so that not all replicas are hit.
+     */
     void flipBits(NodeId node);
 
-    /** An operator wants a deep scrub of everything, from now on. */
+    /** Starts a deep scrub of everything. */
     void scrub();
 
     /** An operator pauses, resumes or cancels jobs. */
     void disturbJobs();
 
     /**
-     * A disk of the node is lost and a new one takes its place, with the process down; false if
-     * that would take the last copy of something, which nobody promises to survive.
+     * Stops the process and replaces one of its disks with an empty one; false if that would lose
+     * the last replica of something.
      */
     boolean replaceDisk(NodeId node);
 
-    /** A disk of the node fails for good, under the same condition; the process goes on without. */
+    /**
+     * Fails one of the node's disks permanently, under the same condition; the process keeps
+     * running.
+     */
     boolean failDisk(NodeId node);
 
     /**
-     * Empty disks take the place of those that failed, save one without which data would be lost,
-     * which works again; the process is down after it.
+     * Stops the process and replaces its failed disks with empty ones; a disk with a last replica
+     * is revived instead.
      */
     void replaceFailedDisks(NodeId node);
 }

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One request of an application on a host, repeated until it is decided or given up. */
+/** One application request on a host, retried until it completes or is abandoned. */
 final class HostOp {
-    /** What the host has done about a try that takes too long. */
+    /** The host's error recovery for an attempt that timed out. */
     enum Escalation {
         NONE,
         ABORTING,
@@ -29,16 +29,16 @@ final class HostOp {
     Escalation escalation = Escalation.NONE;
     boolean over;
 
-    /** By which path its first was answered; null if another host sent that. */
+    /** The path on which the original command was answered; null if another host sent it. */
     @Nullable HostPath firstBy;
 
-    /** Whether a try of it went by another path than that. */
+    /** Whether any attempt used another path than that. */
     boolean strayed;
 
-    /** Whether another write to the same place was on its way beside it. */
+    /** Whether another write to the same region was in flight with it. */
     boolean overlapped;
 
-    /** What a COMPARE AND WRITE must be told; null for anything else. */
+    /** The expected result of a COMPARE AND WRITE; null for any other command. */
     final @Nullable Boolean mustMatch;
 
     private HostOp(
@@ -83,10 +83,10 @@ final class HostOp {
     }
 
     /**
-     * ORWRITE of a region that holds a value, as its only writer knows. The outcome is a value that
-     * was never there, and tells whether all bits of the former are left.
+     * ORWRITE of a region whose value its only writer knows. The result is a new value, which shows
+     * whether all former bits were kept.
      *
-     * @param bits not all of them set in what it holds
+     * @param bits not all set in the current value
      */
     static HostOp or(
             Ledger ledger, String host, Region part, long holds, long bits, Runnable then) {
@@ -113,7 +113,7 @@ final class HostOp {
                 then);
     }
 
-    /** COMPARE AND WRITE of a region that holds a value, as its only writer knows. */
+    /** COMPARE AND WRITE of a region whose value its only writer knows. */
     static HostOp compare(Ledger ledger, String host, Region part, long holds, Runnable then) {
         long value = ledger.newValue();
         return new HostOp(
@@ -125,7 +125,7 @@ final class HostOp {
                 then);
     }
 
-    /** One that was done, and is sent once more: it changes nothing. */
+    /** Resends a COMPARE AND WRITE that has succeeded, which must change nothing. */
     static HostOp compareAgain(Ledger.Compared done, @Nullable HostPath by, Runnable then) {
         HostOp op = new HostOp(List.of(done.part()), false, done.request(), List.of(), false, then);
         op.firstBy = by;
@@ -152,12 +152,12 @@ final class HostOp {
         return parts.getLast().end() - parts.getFirst().offset();
     }
 
-    /** Whether what it writes depends on what it finds. */
+    /** Whether it is an ORWRITE. */
     boolean setsBits() {
         return request instanceof IoRequest.OrWrite;
     }
 
-    /** The first byte of the volume behind it. */
+    /** The volume offset just past its end. */
     long end() {
         return offset(parts.getFirst()) + length(parts);
     }

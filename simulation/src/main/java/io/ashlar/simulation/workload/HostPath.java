@@ -10,9 +10,9 @@ import java.util.SortedMap;
 
 /** One connection of a host to one process, as the host's multipath layer uses it. */
 interface HostPath {
-    /** What the host hears. */
+    /** Events for the host. */
     interface Listener {
-        /** It may send commands. */
+        /** The login has completed. */
         void onUp(HostPath path);
 
         /** The path does not answer; everything on it must go by another one. */
@@ -35,7 +35,7 @@ interface HostPath {
 
     SimProcess process();
 
-    /** Begins the login; {@link Listener#onUp} tells of its end. */
+    /** Begins the login; {@link Listener#onUp} reports its completion. */
     void login();
 
     void send(long tag, IoRequest request);
@@ -45,29 +45,30 @@ interface HostPath {
     void reset(VolumeId volume, long tag);
 
     /**
-     * Whether the far end was told of each answer that has come by it; once that is not so, never.
+     * Whether every response on this path was acknowledged to the target; once false, it stays
+     * false.
      */
     default boolean confirmsAll() {
         return true;
     }
 
-    /** Ends it in good order, if its kind knows how to; {@link Listener#onLoggedOut} tells. */
+    /** Starts a logout, if this kind of path supports one; {@link Listener#onLoggedOut} follows. */
     default boolean logout() {
         return false;
     }
 
-    /** Asks for a sign of life; {@link #heardAtNanos} tells of the answer. */
+    /** Sends a keep-alive; the reply updates {@link #heardAtNanos}. */
     void askIfThere();
 
-    /** When the host last heard anything by it. */
+    /** When the host last received anything on this path. */
     long heardAtNanos();
 
     /** Path states as the far end reports them. */
     SortedMap<NodeId, PathState> paths(VolumeId volume);
 
-    /** A volume's size as the far end told it. */
+    /** A volume's size as the target reported it. */
     long bytes(VolumeId volume);
 
-    /** The host hears nothing more of it. What it sent may still arrive. */
+    /** The host stops listening on this path. What it has sent may still arrive. */
     void abandon();
 }

@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host's paths, one or two to every node: made, watched by keep-alives, given up, made anew; and
- * which of them its commands take, by the states that the nodes report.
+ * A host's multipath layer, with one or two paths to every node. It connects, monitors with
+ * keep-alives, drops and reconnects paths, and selects one for each command by the states that the
+ * nodes report.
  */
 final class HostPaths {
     private static final long RECONNECT_NANOS = 200 * SimWorld.MILLI;
@@ -27,7 +28,7 @@ final class HostPaths {
     /** How often an administrator takes a path out, for a while. */
     private static final double LOGOUT_CHANCE = 0.02;
 
-    /** Now and then a host tries another path without a reason, as path groups are balanced. */
+    /** Probability of switching paths without a failure, as when path groups are balanced. */
     private static final double WANDER_CHANCE = 0.01;
 
     /** Some have all paths in one group, and take them in turn. */
@@ -35,7 +36,9 @@ final class HostPaths {
 
     private static final double ONE_GROUP_WANDER_CHANCE = 0.6;
 
-    /** How often it believes the reported states; a host may also have them from before. */
+    /**
+     * Probability of using the reported states; otherwise the host acts as if it had stale ones.
+     */
     private static final double BELIEVES_CHANCE = 0.7;
 
     /** Some have two fabrics, and a path to each node on each. */
@@ -54,7 +57,7 @@ final class HostPaths {
     private final double wanderChance;
     private final int portsPerNode;
 
-    /** Of the paths that are not given up; never iterated. */
+    /** The routes of the paths that are not abandoned; never iterated. */
     private final Map<HostPath, Route> routes = new HashMap<>();
 
     private final Map<Route, HostPath> standing =
@@ -116,8 +119,8 @@ final class HostPaths {
     }
 
     /**
-     * A dead process resets its connections; a login that takes too long is tried again; a path on
-     * which no keep-alive is answered is given up with everything on it.
+     * A dead process resets its connections; a slow login is retried; a path that answers no
+     * keep-alive is abandoned with its commands.
      */
     private void watch(Route route, HostPath path) {
         world.after(
@@ -154,7 +157,7 @@ final class HostPaths {
         }
     }
 
-    /** It is dropped, and made anew a little later. */
+    /** Drops the path, and reconnects it shortly after. */
     void giveUp(HostPath path) {
         Route route = Objects.requireNonNull(routes.remove(path), "a path of this host");
         world.trace("%s gives up its path to %s", host, path.process());
@@ -166,12 +169,12 @@ final class HostPaths {
         world.after(random.skewed(SimWorld.MILLI, SimWorld.SECOND), () -> connect(route));
     }
 
-    /** The next command chooses anew. */
+    /** Makes the next command select a path again. */
     void chooseAnew() {
         preferred = null;
     }
 
-    /** The path for a command; null while none stands. */
+    /** The path for a command; null while none is established. */
     @Nullable HostPath choose(VolumeId volume) {
         if (standing.isEmpty()) {
             return null;
@@ -184,7 +187,7 @@ final class HostPaths {
         return path;
     }
 
-    /** Those of the best priority, by what one of them reports; or all. */
+    /** The optimized paths according to one path's report, or all paths. */
     private List<HostPath> candidates(VolumeId volume) {
         List<HostPath> all = List.copyOf(standing.values());
         if (!random.chance(BELIEVES_CHANCE)) {

@@ -3,18 +3,18 @@ package io.ashlar.simulation.workload;
 /** How a host behaves when a command takes too long. */
 public enum HostStyle {
     /**
-     * As dm-multipath over iSCSI: abort, then a LUN reset, then the session is dropped and made
-     * anew; bytes stay in the send buffer of a path that was given up, and pings are answered.
+     * As dm-multipath over iSCSI: abort, then a LUN reset, then the session is dropped and
+     * reconnected; bytes stay in the send buffer of an abandoned path, and pings are answered.
      */
     MULTIPATH(0.01, true, true),
     /**
-     * The same through the iSCSI sessions that ship: logins, command window, data by R2T, task
-     * management, unit attentions, logouts.
+     * Like {@link #MULTIPATH}, through the production iSCSI sessions: logins, command window, data
+     * by R2T, task management, unit attentions, logouts.
      */
     ISCSI(0.01, true, true),
     /**
-     * Over NVMe/TCP, without asynchronous events: no aborts; the controller and all in flight on it
-     * are given up, and with them the send buffer; what is in the network still arrives.
+     * Over NVMe/TCP, without asynchronous events: no aborts; the controller and its commands are
+     * abandoned, and with them the send buffer; what is in the network still arrives.
      */
     NVME(0.03, false, false),
     /** As hosts that send the NVMe command Abort first. */
@@ -32,17 +32,17 @@ public enum HostStyle {
         this.aborts = aborts;
     }
 
-    /** How often the front end is long in reading a command of its. */
+    /** Probability that the front end stalls before reading one of its commands. */
     double stallChance() {
         return stallChance;
     }
 
-    /** Whether it answers pings behind its commands, on the same connection. */
+    /** Whether its ping replies are ordered after its commands, on the same connection. */
     public boolean answersPings() {
         return answersPings;
     }
 
-    /** One that differs in that. */
+    /** A style that differs in that respect. */
     public HostStyle otherKind() {
         return answersPings ? NVME : MULTIPATH;
     }

@@ -7,9 +7,9 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayDeque;
 
 /**
- * One direction of a host's connection: what is sent arrives in its order, each after its own time;
- * while the cable is cut it waits in the sender's buffer, and is sent again. Now and then the
- * network holds all bytes of this one connection back, for longer than a host waits.
+ * One direction of a host's connection: an ordered stream with random latency. While the link is
+ * cut, data waits in the send buffer and is retransmitted. Occasionally the network delays this one
+ * connection for longer than the host's timeout.
  */
 final class HostWire {
     private static final long CUT_POLL_NANOS = 20 * SimWorld.MILLI;

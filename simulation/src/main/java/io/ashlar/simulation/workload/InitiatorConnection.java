@@ -15,12 +15,12 @@ import io.ashlar.simulation.world.SimWorld;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/** One connection of an initiator's session: its wire, and how far its statuses have come. */
+/** One connection of an initiator's session, with its ExpStatSN. */
 final class InitiatorConnection implements TargetEnd.Host {
     /** DataSegmentLength in every header, RFC 7143 section 11.2.1.6. */
     private static final int DATA_SEGMENT_LENGTH = 5;
 
-    /** What the session hears of it. */
+    /** Events for the session. */
     interface Listener {
         void onPdu(InitiatorConnection connection, TargetPdu pdu, byte[] data);
 
@@ -75,12 +75,14 @@ final class InitiatorConnection implements TargetEnd.Host {
         return abandoned;
     }
 
-    /** The login is answered: its numbers begin. */
+    /** Initializes StatSN from the login response. */
     void begin(int statSn) {
         expStatSn = statSn + 1;
     }
 
-    /** Every status has the next number, and what is none has the number of the next one. */
+    /**
+     * A status must have the next StatSN; any other PDU carries that number without consuming it.
+     */
     void onStatSn(int statSn, boolean isUsedUp) {
         if (statSn != expStatSn) {
             throw new Violation("S1", "StatSN " + statSn + " where " + expStatSn + " must come");
@@ -101,16 +103,14 @@ final class InitiatorConnection implements TargetEnd.Host {
         toNode.send(() -> far.arrive(bytes));
     }
 
-    /** NOP-Out: a question of this end's, or the answer to the other end's. */
+    /** Sends a NOP-Out: a ping, or the reply to the target's. */
     void ping(int initiatorTaskTag, int targetTransferTag, int cmdSn) {
         post(
                 new NopOutPdu(true, 0, initiatorTaskTag, targetTransferTag, cmdSn, expStatSn),
                 new byte[0]);
     }
 
-    /**
-     * Nothing more is heard of it. The target learns of it sooner or later, if the cable is whole.
-     */
+    /** Stops listening. The target notices eventually, if the link is up. */
     void abandon() {
         abandoned = true;
         world.after(random.skewed(SimWorld.MILLI, 10 * SimWorld.SECOND), far::lose);

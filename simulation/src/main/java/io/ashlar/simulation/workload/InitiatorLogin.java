@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/** An initiator's login requests, one for each connection, and what comes of the first. */
+/**
+ * An initiator's login requests, one per connection, and the parameters that the first negotiates.
+ */
 final class InitiatorLogin {
-    /** Every login of a host to a node has it, so that it takes the place of the one before. */
+    /**
+     * Every login of a host to a node uses the same ISID, and so reinstates the previous session.
+     */
     private static final long ISID_BASE = 0x80_0000_0000L;
 
     static final int FIRST_CMD_SN = 0xFFFF_FFF0;
@@ -70,7 +74,7 @@ final class InitiatorLogin {
         return TextKeys.format(offered);
     }
 
-    /** Takes over what was agreed. */
+    /** Stores the negotiated parameters. */
     void onAnswer(byte[] text) {
         Map<String, String> agreed = TextKeys.parse(text, text.length);
         immediateData = agreed.getOrDefault("ImmediateData", "Yes").equals("Yes");

@@ -38,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The initiator's side of a session's full feature phase, RFC 7143: numbers, command window, data,
- * task management. It keeps the rules, so whatever it is told against them is a violation:
+ * task management. It follows the RFC, and reports any deviation of the target as a violation:
  *
  * <ul>
  *   <li>S1: StatSN has no gap; a command is answered once, with all of its data, by the connection
  *       that it went by, and not after its abort was answered; nothing is rejected.
  *   <li>S2: after a login, and after a reset by this session (of the unit, of the target, of the
- *       nexus), the next command to the unit is told so by a unit attention.
+ *       nexus), the next command to the unit gets a unit attention.
  * </ul>
  */
 final class InitiatorSession {
@@ -55,7 +55,7 @@ final class InitiatorSession {
     private static final int STATUS_TASK_SET_FULL = 0x28;
     private static final int STATUS_TASK_ABORTED = 0x40;
 
-    /** A task management request that is not answered. */
+    /** An outstanding task management request. */
     private record Management(
             int function, long lun, @Nullable VolumeId volume, long tag, long sent) {}
 
@@ -69,16 +69,16 @@ final class InitiatorSession {
     private final Map<Integer, Consumer<Boolean>> readiness = new HashMap<>();
     private final Set<Integer> answered = new HashSet<>();
 
-    /** Ended by task management, which was answered. */
+    /** Tasks whose abort was confirmed. */
     private final Set<Integer> aborted = new HashSet<>();
 
-    /** By LUN: commands that were sent after this one are told of what happened. */
+    /** By LUN: a command sent after this one must get a unit attention. */
     private final Map<Long, Long> owed = new HashMap<>();
 
-    /** By LUN: what was sent last when a unit attention came. */
+    /** By LUN: the last command sent when a unit attention arrived. */
     private final Map<Long, Long> lastTold = new HashMap<>();
 
-    /** One that is being logged out by another. */
+    /** A connection that another one is logging out. */
     private @Nullable InitiatorConnection lostConnection;
 
     private int cmdSn = InitiatorLogin.FIRST_CMD_SN;
@@ -101,8 +101,8 @@ final class InitiatorSession {
     }
 
     /**
-     * The units have something to tell to the next command. By two connections that may have come
-     * before the answer that says so.
+     * Expects a unit attention on the next command to these LUNs. With two connections it may
+     * already have arrived before the task management response.
      */
     private void owesAttention(Collection<Long> luns, Management since) {
         for (Long lun : luns) {
@@ -112,7 +112,7 @@ final class InitiatorSession {
         }
     }
 
-    /** The units have something to tell to the next command. */
+    /** Expects a unit attention on the next command to these LUNs. */
     void owesAttention(Collection<Long> luns) {
         luns.forEach(lun -> owed.put(lun, sent));
     }
@@ -236,7 +236,7 @@ final class InitiatorSession {
                 new byte[0]);
     }
 
-    // ---- answers
+    // ---- responses
 
     void onPdu(InitiatorConnection by, TargetPdu pdu, byte[] data) {
         switch (pdu) {
@@ -268,7 +268,7 @@ final class InitiatorSession {
             case AsyncMessagePdu message ->
                     onNumbers(by, message.statSn(), true, message.maxCmdSn());
             case RejectPdu reject -> throw violation("a PDU was rejected: " + reject);
-            case TextResponsePdu text -> throw violation("nobody asked: " + text);
+            case TextResponsePdu text -> throw violation("unsolicited: " + text);
         }
         if (!path.isAbandoned() && !path.isState(IscsiPath.State.LOGGING_OUT)) {
             sendWaiting();
@@ -325,7 +325,7 @@ final class InitiatorSession {
             }
             return; // it was aborted meanwhile
         }
-        // it may take a while, in the order in which it was asked: DataSequenceInOrder is Yes
+        // delayed, but in the order of the R2Ts: DataSequenceInOrder is Yes
         long now = path.world().nowNanos();
         long at = now + random.skewed(SimWorld.MICRO, 50 * SimWorld.MILLI);
         task.dataNanos = Math.max(at, task.dataNanos + 1);
@@ -403,7 +403,7 @@ final class InitiatorSession {
         }
     }
 
-    /** The status that tells may be on its way by another connection, which is slower. */
+    /** The unit attention may be in transit on another, slower connection. */
     private boolean mayHaveBeenTold(IscsiTask task) {
         return tasks.values().stream()
                 .anyMatch(
@@ -411,8 +411,8 @@ final class InitiatorSession {
     }
 
     /**
-     * Gives up one of two connections, without knowing what of it has arrived. When the other one
-     * has logged it out, nothing that went by it can take effect (section 11.14).
+     * Abandons one of two connections, without knowing which commands arrived. Once the other has
+     * logged it out, none of them can take effect (section 11.14).
      */
     void lose(InitiatorConnection lost, InitiatorConnection other) {
         lost.abandon();
@@ -437,7 +437,7 @@ final class InitiatorSession {
             return;
         }
         if (lost == null) {
-            throw violation("nobody asked: " + response);
+            throw violation("unsolicited: " + response);
         }
         lostConnection = null;
         List<IscsiTask> gone =
@@ -445,8 +445,9 @@ final class InitiatorSession {
         for (IscsiTask task : gone) {
             tasks.remove(task.initiatorTaskTag);
             byTag.remove(task.tag);
-            owed.remove(task.lun); // one of these may have been told
-            // a number that never arrived would hold up all that come after it
+            owed.remove(
+                    task.lun); // one of these may have got the unit attention; a CmdSN that never
+                               // arrived would block all later ones
             by.post(
                     new NopOutPdu(
                             false, 0, nextTag(), Bhs.RESERVED_TAG, task.cmdSn, by.expStatSn()),
@@ -462,7 +463,7 @@ final class InitiatorSession {
     private void onManaged(TaskManagementResponsePdu response) {
         Management asked = managements.remove(response.initiatorTaskTag());
         if (asked == null) {
-            throw violation("nobody asked: " + response);
+            throw violation("unsolicited: " + response);
         }
         boolean isComplete = response.response() == TaskManagementResponsePdu.FUNCTION_COMPLETE;
         if (asked.volume == null) {

@@ -23,20 +23,17 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * A path through the iSCSI target that ships: an initiator's session, with one connection as
- * open-iscsi has it, or with two. It logs in with whatever parameters chance offers, asks every
- * unit whether it is ready, then serves the multipath layer. What it gives up stays on the wire,
- * and its next login has the same ISID.
+ * A path through the production iSCSI target: an initiator's session with one connection, like
+ * open-iscsi, or with two. It logs in with random parameters, sends TEST UNIT READY to every LUN,
+ * and then serves the multipath layer. Abandoned commands stay in transit, and the next login has
+ * the same ISID.
  */
 final class IscsiPath implements HostPath, InitiatorConnection.Listener {
     private static final long RETRY_NANOS = 100 * SimWorld.MILLI;
 
-    /**
-     * How often one of two connections is given up, of the moments at which a path is looked at.
-     */
+    /** Probability that a path check abandons one of two connections. */
     private static final double LOSS_CHANCE = 0.05;
 
-    /** What it is doing. */
     enum State {
         LOGIN,
         READYING,
@@ -60,7 +57,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
     private long heardAtNanos;
 
     /**
-     * @param port tells the host's sessions with one node apart
+     * @param port distinguishes the host's sessions with one node
      */
     IscsiPath(
             int port,
@@ -114,12 +111,12 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         return state == State.ABANDONED;
     }
 
-    /** The connection for what comes next: any that stands. */
+    /** A random established connection. */
     InitiatorConnection choose() {
         return connections.size() == 1 ? connections.getFirst() : random.pick(connections);
     }
 
-    // ---- what the host asks
+    // ---- the host's requests
 
     @Override
     public SimProcess process() {
@@ -150,7 +147,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         return lun;
     }
 
-    /** Nobody asks for it: only hosts of other kinds have volumes that grow. */
+    /** Unused: only hosts of other styles have volumes that grow. */
     @Override
     public long bytes(VolumeId volume) {
         return Long.MAX_VALUE;
@@ -163,7 +160,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         }
     }
 
-    /** By any function that ends all commands of this nexus for the unit, and promises it. */
+    /** Uses any task management function that aborts all of this nexus's commands for the LUN. */
     @Override
     public void reset(VolumeId volume, long tag) {
         if (state == State.UP) {
@@ -178,7 +175,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         }
     }
 
-    /** What went by a connection that is lost was not confirmed, perhaps. */
+    /** Responses on a lost connection may not have been acknowledged. */
     @Override
     public boolean confirmsAll() {
         return connections.size() >= login.maxConnections;
@@ -191,7 +188,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         }
         state = State.LOGGING_OUT;
         InitiatorConnection by = choose();
-        // the others are closed without a word
+        // the other connections are closed without notice
         connections.removeIf(each -> each != by);
         by.post(
                 new LogoutRequestPdu(
@@ -252,7 +249,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
         }
     }
 
-    // ---- what the session has to tell
+    // ---- events from the session
 
     /** The login was refused: this node cannot serve now. */
     void onRefused() {
@@ -265,7 +262,7 @@ final class IscsiPath implements HostPath, InitiatorConnection.Listener {
                 });
     }
 
-    /** A login was answered: when that was the last, every unit is asked whether it is there. */
+    /** A login has completed; after the last one, every LUN is tested for readiness. */
     void onLoggedIn(int tsih) {
         if (connections.size() < login.maxConnections) {
             connect(tsih);

@@ -20,16 +20,16 @@ final class IscsiTask {
     private static final int UNMAP_LIST_BYTES = 24;
     private static final int SIMPLE = 1;
 
-    /** The host's own name for it; {@link #NO_TAG} for what the initiator asks by itself. */
+    /** The host's tag; {@link #NO_TAG} for the initiator's own commands. */
     final long tag;
 
     final long lun;
     final int initiatorTaskTag;
 
-    /** For the target; empty if there is none. */
+    /** Data-Out; empty if there is none. */
     final byte[] out;
 
-    /** From the target. */
+    /** Data-In. */
     final byte[] in;
 
     private final byte[] cdb;
@@ -39,10 +39,10 @@ final class IscsiTask {
     int inBytes;
     int cmdSn;
 
-    /** Its place among all that the session has sent; 0 while it waits for the command window. */
+    /** Its position among the session's commands; 0 while it waits for the command window. */
     long sent;
 
-    /** When the last data that was asked for so far goes out. */
+    /** When the last requested data will be sent. */
     long dataNanos;
 
     boolean isAborting;
@@ -120,7 +120,7 @@ final class IscsiTask {
         return cdb.array();
     }
 
-    /** It goes out, and all of it goes by this connection. */
+    /** Binds the task to a connection. */
     void sendBy(InitiatorConnection chosen) {
         connection = chosen;
     }

@@ -12,13 +12,13 @@ import io.ashlar.volume.IoResult;
 import java.util.function.Consumer;
 
 /**
- * A host that protects a volume from being written, for a while, in turn with others, and reads and
- * writes all the time, whether anybody may write or not. {@link Custody} judges the answers.
+ * A host that takes turns with others write-protecting a volume, and keeps reading and writing
+ * regardless. {@link Custody} checks the responses.
  */
 public final class Keeper extends RovingHost {
     private final Custody custody;
 
-    /** Until when it keeps the volume as it is, once it has protected it. */
+    /** When it clears the protection that it has set. */
     private long untilNanos;
 
     private boolean isStepOpen;
@@ -51,7 +51,7 @@ public final class Keeper extends RovingHost {
         }
     }
 
-    /** It goes again until it is done. */
+    /** The change is retried until it succeeds. */
     private void change(ReservationChange change, Runnable done) {
         isStepOpen = true;
         send(

@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all owners together have asked of the groups, and what they may still expect. It knows what
- * no node knows: every request of every owner, and the instant at which each epoch was installed.
+ * Records all owners' requests to the groups, and which may still take effect. Unlike any node, it
+ * knows every request and the instant at which each epoch was installed.
  */
 public final class Ledger {
     private record Place(VolumeId volume, PgId pg) {}
@@ -64,7 +64,7 @@ public final class Ledger {
     private final BiConsumer<Region, Operation> onWriteDone;
     private final List<Compared> compared = new ArrayList<>();
 
-    /** Registers that have lost what was acknowledged, until they are written again. */
+    /** Registers that have lost acknowledged writes, until they are written again. */
     private final Set<String> losers = new HashSet<>();
 
     private long lastValue;
@@ -81,14 +81,14 @@ public final class Ledger {
     }
 
     /**
-     * A COMPARE AND WRITE that was done.
+     * A successful COMPARE AND WRITE.
      *
      * @param by the host
-     * @param part what it wrote; the value that it compared with never comes back there
+     * @param part the region; its compared value never recurs there
      */
     record Compared(NodeId by, Region part, IoRequest request) {}
 
-    /** Notes one, for others to send the same. */
+    /** Records one, so that other hosts can replay it. */
     void compared(Compared done) {
         compared.add(done);
         if (compared.size() > 8) {
@@ -96,7 +96,7 @@ public final class Ledger {
         }
     }
 
-    /** The newest that were done. */
+    /** The most recent successful ones. */
     List<Compared> compared() {
         return compared;
     }
@@ -182,13 +182,13 @@ public final class Ledger {
         }
     }
 
-    /** The group says that it is decided, but not how. */
+    /** The group reports that the outcome is final but unknown. */
     void decidedUnknown(Request request) {
         forget(request);
         request.operations.forEach(history::decidedUnknown);
     }
 
-    /** The group says that it has done nothing. */
+    /** The group reports that the request had no effect. */
     void refused(Request request) {
         forget(request);
         request.operations.forEach(history::refused);
@@ -208,9 +208,9 @@ public final class Ledger {
     }
 
     /**
-     * A disk shows a value.
+     * A disk has applied a value.
      *
-     * @param effective whether readers may see it by that
+     * @param effective whether that makes it visible to readers
      */
     public void applied(long value, boolean effective) {
         if (value <= 0 || value > lastValue || applied.get((int) value)) {
@@ -231,7 +231,7 @@ public final class Ledger {
         return writesByValue.getOrDefault(register, Map.of()).get(value);
     }
 
-    /** These were acknowledged when a flush began that has ended well now. */
+    /** Records writes that a successful flush has covered. */
     void flushed(List<Operation> writes) {
         for (Operation write : writes) {
             Operation former = lastFlushed.get(write.register());
@@ -246,7 +246,7 @@ public final class Ledger {
         return lastFlushed.get(register);
     }
 
-    /** What was acknowledged since the last flush is lost, rightly; this value is left. */
+    /** Records a permitted loss of the writes since the last flush; this value remains. */
     public void lose(String register, long value) {
         losers.add(register);
         Operation left = history.lose(register, value);
@@ -254,7 +254,7 @@ public final class Ledger {
         lastFlushed.put(register, left);
     }
 
-    /** Whether what its last writer knows of it need not hold any more. */
+    /** Whether a loss has invalidated the value that its last writer knows. */
     boolean isLost(Region part) {
         return losers.contains(part.register());
     }

@@ -23,9 +23,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * An operator who moves volumes from pool to pool while hosts write, and changes his mind now and
- * then (ADR 18). Pools that are empty he deletes at times, and makes others. He does for jobs and
- * copy points what the control loop does, which does not run here.
+ * Moves volumes between pools while hosts write, and sometimes pauses or cancels a move (ADR 18).
+ * It also deletes empty pools and creates others. It ends jobs and copy points in place of the
+ * control loop, which does not run here.
  */
 public final class PoolChanger {
     private static final long GAP_NANOS = SimWorld.SECOND;
@@ -56,7 +56,7 @@ public final class PoolChanger {
         world.after(random.skewed(10 * SimWorld.MILLI, GAP_NANOS), this::work);
     }
 
-    /** Begins nothing more; what is under way ends, or is given up. */
+    /** Starts no more moves; those in progress finish or are cancelled. */
     public void stop() {
         working = false;
     }

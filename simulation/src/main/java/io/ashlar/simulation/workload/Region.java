@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A part of a volume that the workload writes and reads as a whole: one register. Every eight bytes
- * of it hold the value, so that a torn one shows.
+ * of it hold the value, so that a torn write is detected.
  *
  * @param volume the volume
  * @param chunk index of the chunk
@@ -57,7 +57,7 @@ public record Region(VolumeId volume, long chunk, int offset, int length, boolea
                 && !other.trimmable;
     }
 
-    /** The contents that stand for a value. */
+    /** Writes the contents that encode a value. */
     void fill(ByteBuffer into, long value) {
         for (int i = 0; i < length; i += Long.BYTES) {
             into.putLong(value);
@@ -75,7 +75,7 @@ public record Region(VolumeId volume, long chunk, int offset, int length, boolea
     }
 
     /**
-     * The value that contents stand for.
+     * Decodes the value.
      *
      * @param from where the region begins in the data
      */

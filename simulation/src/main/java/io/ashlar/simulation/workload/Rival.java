@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A host that wants a block for itself: it registers by all ports, reserves for registrants, and
- * preempts the other, over and over, while it writes and reads all the time, whether it may or not.
- * It drops paths that do not answer, with what is on them. {@link Rivalry} judges the answers.
+ * A host that contends for a block: it repeatedly registers on all ports, reserves for registrants
+ * and preempts the other host, while it keeps reading and writing regardless. It abandons paths
+ * that do not respond, with their commands. {@link Rivalry} checks the responses.
  */
 public final class Rival extends RovingHost {
-    /** Where it stands in taking the volume. */
+    /** Its current step in acquiring the volume. */
     private enum Step {
         IDLE,
         REGISTER,
@@ -121,7 +121,7 @@ public final class Rival extends RovingHost {
                 result instanceof IoResult.Failed(IoError error)
                         && error == IoError.RESERVATION_CONFLICT;
         if (!isDone && !isConflict) {
-            return; // it goes again
+            return; // it is retried
         }
         world.trace("%s: %s is %s", id, step, result);
         step =

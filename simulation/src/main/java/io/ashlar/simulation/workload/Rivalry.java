@@ -10,15 +10,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges two {@link Rival}s (F4). From the answer to a preemption on, the block is the preemptor's
- * alone, until the other begins to take it: if the other was idle from before the preemption was
- * sent, nothing of it can be under way but reads and writes. Meanwhile no write of the other that
- * was sent later is done, under exclusive access no read, and what the preemptor reads is what it
- * read or wrote before.
+ * Checks two {@link Rival}s (F4). From the response to a preemption until the other host starts to
+ * acquire the volume, the preemptor has it exclusively, provided that the other was idle when the
+ * preemption was sent and so has only reads and writes in flight. In that window no later write of
+ * the other host succeeds, nor a read under exclusive access, and the preemptor reads only what it
+ * has read or written before.
  */
 public final class Rivalry {
     /**
-     * When something was sent.
+     * The state when a command was sent.
      *
      * @param window the window that was open, -1 for none
      * @param seen what the preemptor had read last in it; null if nothing
@@ -60,7 +60,7 @@ public final class Rivalry {
         return windows;
     }
 
-    /** How many answers were judged in them. */
+    /** How many responses were checked in them. */
     public long judged() {
         return judged;
     }
@@ -69,7 +69,7 @@ public final class Rivalry {
         return rival.equals(owner);
     }
 
-    /** A rival begins to take the block; nothing is certain any more. */
+    /** A host starts to acquire the volume, which closes the window. */
     void begins(NodeId rival) {
         busy.add(rival);
         begun++;
@@ -99,7 +99,7 @@ public final class Rivalry {
         }
     }
 
-    /** Of something that is sent now. */
+    /** The state for a command that is sent now. */
     Moment now(NodeId rival) {
         return new Moment(owner == null ? -1 : windows, seen, hasWritten);
     }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host that uses one block of a volume, by one path at a time: it takes another one every few
- * seconds, and when it is not answered, and gives up what is on the former.
+ * A host that uses one block of a volume through one path at a time. It switches paths every few
+ * seconds and on a timeout, abandoning the commands on the former path.
  */
 abstract class RovingHost implements HostPath.Listener {
     private static final long PATIENCE_NANOS = 700 * SimWorld.MILLI;
@@ -60,16 +60,16 @@ abstract class RovingHost implements HostPath.Listener {
         working = isWorking;
     }
 
-    /** It may send something, besides what it reads and writes. */
+    /** Lets the subclass send a command besides reads and writes. */
     abstract void act();
 
-    /** Whoever waits for an answer on the former path waits in vain. */
+    /** The commands on the former path will get no response. */
     abstract void onPathGivenUp();
 
-    /** What it does with a value that it is about to write. */
+    /** Returns the handler for the result of a write that is about to be sent. */
     abstract Consumer<IoResult> writing(long value);
 
-    /** What it does with a value that it is about to read. */
+    /** Returns the handler for the result of a read that is about to be sent. */
     abstract Consumer<IoResult> reading();
 
     private void turn() {
@@ -95,12 +95,12 @@ abstract class RovingHost implements HostPath.Listener {
         return Payload.of(ByteBuffer.allocate(BLOCK_BYTES).putLong(value).array());
     }
 
-    /** What it has read. */
+    /** Decodes the value in a block. */
     static long value(Payload data) {
         return ByteBuffer.wrap(data.toByteArray()).getLong();
     }
 
-    /** Takes another path; what is on the former is not asked about any more. */
+    /** Switches to another path, abandoning the commands on the former. */
     private void connect() {
         HostPath former = path;
         if (former != null) {
@@ -129,7 +129,7 @@ abstract class RovingHost implements HostPath.Listener {
         }
     }
 
-    /** Gives the path up if this still holds after a while. */
+    /** Abandons the path if the condition still holds after the timeout. */
     private void expect(java.util.function.BooleanSupplier isMissing) {
         world.after(
                 PATIENCE_NANOS,
@@ -140,16 +140,16 @@ abstract class RovingHost implements HostPath.Listener {
                 });
     }
 
-    /** Who it is by its present path; null without one. */
+    /** Its nexus on the current path; null without one. */
     @Nullable Nexus nexus() {
         HostPath by = path;
         return by == null ? null : new Nexus(id + ",i,0x1", by.process().id().node().value());
     }
 
     /**
-     * Sends something by its present path, if there is one.
+     * Sends a command on the current path, if there is one.
      *
-     * @param answered not called if the path is given up before
+     * @param answered not called if the path is abandoned first
      */
     void send(IoRequest request, Consumer<IoResult> answered) {
         HostPath by = path;
@@ -161,7 +161,7 @@ abstract class RovingHost implements HostPath.Listener {
         }
     }
 
-    // ---- what it hears
+    // ---- events
 
     @Override
     public void onUp(HostPath up) {

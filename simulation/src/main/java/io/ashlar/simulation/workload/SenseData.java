@@ -5,10 +5,7 @@ import io.ashlar.simulation.check.Violation;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoResult;
 
-/**
- * Why a command got CHECK CONDITION, as an initiator reads it: fixed format, after two bytes of
- * length.
- */
+/** Sense data as an initiator reads it: fixed format, after two bytes of length. */
 record SenseData(int key, int code) {
     private static final int UNIT_ATTENTION_KEY = 0x6;
     private static final int PATHS_CHANGED = 0x2A06;
@@ -25,14 +22,14 @@ record SenseData(int key, int code) {
         return isAttention() && code == PATHS_CHANGED;
     }
 
-    /** What the multipath layer makes of it. */
+    /** The result that the multipath layer sees. */
     IoResult result() {
         return new Sense(key, code).equals(Sense.MISCOMPARE)
                 ? new IoResult.Miscompared(0)
                 : new IoResult.Failed(error());
     }
 
-    /** A command that met a unit attention goes again. */
+    /** A command that got a unit attention is retried. */
     private IoError error() {
         if (isAttention()) {
             return IoError.FENCED;

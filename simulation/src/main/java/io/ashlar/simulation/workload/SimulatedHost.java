@@ -23,16 +23,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A host with a path to every node, which repeats, aborts, resets and switches paths as its {@link
- * HostStyle} has it. It never fails, and it believes what it is told: an acknowledged write is
- * done, an aborted one will never be, and one that it gave up is history once a later one to the
- * same place is acknowledged.
+ * A host with a path to every node, which retries, aborts, resets and switches paths according to
+ * its {@link HostStyle}. It never fails, and it trusts the target: an acknowledged write took
+ * effect, an aborted one never will, and an abandoned one cannot take effect once a later write to
+ * the same region is acknowledged.
  */
 public final class SimulatedHost implements HostPath.Listener {
     /** A node as the host reaches it. */
     public record Target(SimProcess process, VolumeService service, TargetContext iscsi) {}
 
-    /** Where the nodes' present processes are found. */
+    /** Looks up the nodes' current processes. */
     public interface Targets {
         @Nullable Target at(NodeId node);
 
@@ -58,12 +58,12 @@ public final class SimulatedHost implements HostPath.Listener {
     private final List<HostOp> open = new ArrayList<>();
     private final Map<Region, List<GivenUp>> givenUp = new HashMap<>();
 
-    /** What its regions hold, where it knows. */
+    /** The values of its regions, where it knows them. */
     private final Map<Region, Long> known = new HashMap<>();
 
     /**
-     * Where it gave up setting bits. It writes there no more: until a later write is acknowledged,
-     * the bits may come before it or after, and what is there then has no name.
+     * Regions where it abandoned an ORWRITE. It writes there no more, because the ORWRITE may land
+     * before or after a later write, and the resulting value could not be checked.
      */
     private final Set<Region> unsettled = new HashSet<>();
 
@@ -71,9 +71,9 @@ public final class SimulatedHost implements HostPath.Listener {
     private boolean working = true;
 
     /**
-     * @param id names the host; an id that no node has, for the wires between them
-     * @param own what it writes, and no other host does: a write that is repeated takes effect
-     *     again, and would undo another host's in between
+     * @param id names the host; an id that no node has, for the network model @param own the
+     *     regions that only this host writes: a retried write takes effect again, and would undo
+     *     another host's in between
      */
     public SimulatedHost(
             SimNetwork network,
@@ -144,7 +144,7 @@ public final class SimulatedHost implements HostPath.Listener {
         }
     }
 
-    /** The path is dropped, and everything on it goes again, by another one if there is. */
+    /** Drops the path and retries its commands, on another path if there is one. */
     @Override
     public void onLost(HostPath path) {
         if (!paths.isPath(path)) {
@@ -174,7 +174,7 @@ public final class SimulatedHost implements HostPath.Listener {
         List<Region> parts = settings.someRegions(write ? own : settings.regions(), random);
         List<HostOp> others = open.stream().filter(op -> op.touches(parts)).toList();
         if (others.stream().anyMatch(op -> op.mustMatch != null && op.write)) {
-            think(); // nobody writes where it compares
+            think(); // no write may overlap a COMPARE AND WRITE
             return;
         }
         boolean isSetting = others.stream().anyMatch(HostOp::setsBits);
@@ -212,8 +212,8 @@ public final class SimulatedHost implements HostPath.Listener {
     }
 
     /**
-     * Compares with what it knows to be there, so that nothing but GOOD is right; or does once more
-     * what any host has done, so that nothing but a miscompare is.
+     * Compares with the known value, which must succeed; or replays any host's successful command,
+     * which must miscompare.
      */
     private void compare(Region part, boolean isAlone) {
         List<Ledger.Compared> done = ledger.compared();
@@ -232,7 +232,7 @@ public final class SimulatedHost implements HostPath.Listener {
         }
     }
 
-    /** Sets the next bit of what it knows to be there, so that one value only is right. */
+    /** Sets the next bit of the known value, so that only one result is correct. */
     private void setBits(Region part, boolean isAlone) {
         Long holds = ledger.isLost(part) ? null : known.get(part);
         long bits = holds == null ? 0 : Region.nextBit(holds);
@@ -316,8 +316,8 @@ public final class SimulatedHost implements HostPath.Listener {
     }
 
     /**
-     * Nothing that was sent before the reset, by this path, will take effect. The application that
-     * caused it gets an error; what else was on its way is sent again.
+     * Nothing that was sent before the reset, by this path, will take effect. The command that
+     * caused it fails; the others in flight are retried.
      */
     @Override
     public void onReset(HostPath path, VolumeId volume, long tag) {
@@ -350,7 +350,7 @@ public final class SimulatedHost implements HostPath.Listener {
                 if (op.tries == 1) {
                     finish(op, () -> op.operations.forEach(ledger.history()::decidedUnknown));
                 } else {
-                    abandon(op); // what was sent by other paths was not promised to be over
+                    abandon(op); // attempts on other paths may still take effect
                 }
             }
         }
@@ -408,7 +408,7 @@ public final class SimulatedHost implements HostPath.Listener {
         }
     }
 
-    /** F3: it was there. */
+    /** F3: the comparison matched. */
     private void compared(HostOp op, HostPath path, boolean mustMatch) {
         if (mustMatch) {
             Ledger.Compared done = new Ledger.Compared(id, op.parts.getFirst(), op.request);
@@ -419,14 +419,14 @@ public final class SimulatedHost implements HostPath.Listener {
             }
             return;
         }
-        // By the path that gave the first answer and was told that it came, there is no doubt.
+        // No ambiguity exists on the path that gave the first response and had it acknowledged.
         if (op.firstBy == null || (!op.strayed && path.confirmsAll())) {
             throw new Violation("F3", op + " was answered as if it were a repetition");
         }
         finish(op, () -> {});
     }
 
-    /** F3: something else was there. */
+    /** F3: the comparison did not match. */
     private void miscompared(HostOp op) {
         boolean isLost = op.operations.stream().anyMatch(Operation::crossesLoss);
         if (!Boolean.FALSE.equals(op.mustMatch) && !isLost) {
@@ -436,8 +436,8 @@ public final class SimulatedHost implements HostPath.Listener {
     }
 
     /**
-     * The same command again, by whatever path there is. Not a write while another to the same
-     * place is on its way: repeated, it could take effect on both sides of that one.
+     * Retries the command on any path. A write that overlapped another is not retried, since it
+     * could take effect both before and after that one.
      */
     private void retry(HostOp op) {
         if (op.tries >= TRIES_MAX) {
@@ -492,7 +492,9 @@ public final class SimulatedHost implements HostPath.Listener {
                 });
     }
 
-    /** F1: what was given up before this write began may not come after its acknowledgement. */
+    /**
+     * F1: a write abandoned before this one began must not take effect after this acknowledgement.
+     */
     private void decideGivenUp(Region part, Operation acknowledged) {
         List<GivenUp> ofPart = givenUp.get(part);
         if (ofPart != null) {
