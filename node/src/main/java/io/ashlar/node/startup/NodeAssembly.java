@@ -734,7 +734,7 @@ public final class NodeAssembly implements AutoCloseable {
 
         @Override
         public boolean hasHeartbeat(ProcessId process, Duration within) {
-            return groups.hears(process, within.toNanos());
+            return groups.isReachable(process, within.toNanos());
         }
 
         @Override

@@ -447,7 +447,7 @@ final class InitiatorSession {
             byTag.remove(task.tag);
             owed.remove(
                     task.lun); // one of these may have got the unit attention; a CmdSN that never
-                               // arrived would block all later ones
+            // arrived would block all later ones
             by.post(
                     new NopOutPdu(
                             false, 0, nextTag(), Bhs.RESERVED_TAG, task.cmdSn, by.expStatSn()),
