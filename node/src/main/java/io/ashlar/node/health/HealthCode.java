@@ -46,6 +46,8 @@ public enum HealthCode {
     DIRECTORY_EXPOSED(WARNING, "Local users may be able to read volume data or the control state."),
     CLUSTER_OPEN(WARNING, "Nothing authenticates API clients or other nodes."),
     CERTIFICATE_EXPIRING(WARNING, "Nodes and clients refuse an expired certificate."),
+    CA_NOT_YET_VALID(
+            WARNING, "Browsers, curl, Prometheus and Ansible refuse the nodes' certificates."),
     SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
     SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots."),
     SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),

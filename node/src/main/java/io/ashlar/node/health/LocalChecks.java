@@ -37,6 +37,18 @@ public record LocalChecks(NodeId node) {
                         "the node's log says why; a restart issues a new one"));
     }
 
+    /** Nodes do not check the dates of their trust anchor, but most other TLS clients do. */
+    public List<Condition> authority(Instant notBefore, Instant now) {
+        return raiseIf(
+                now.isBefore(notBefore),
+                HealthCode.CA_NOT_YET_VALID.about(
+                        subject(),
+                        "node %s: the cluster's CA is not valid before %s"
+                                .formatted(node.value(), notBefore),
+                        "correct the node's clock; if it is right, the CA was created with a wrong one:"
+                                + " replace it with 'ashlar cluster secure --new-ca'"));
+    }
+
     public List<Condition> metadataDisk(Path directory, long freeBytes) {
         return raiseIf(
                 freeBytes < METADATA_FREE_BYTES_MIN,

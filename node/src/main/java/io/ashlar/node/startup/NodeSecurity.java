@@ -96,8 +96,14 @@ final class NodeSecurity implements AutoCloseable {
     }
 
     List<Condition> conditions() {
-        return new LocalChecks(configuration.node())
-                .certificate(certificateEnd(), settings.certificateLifetime(), Instant.now());
+        LocalChecks checks = new LocalChecks(configuration.node());
+        Instant now = Instant.now();
+        Instant authorityStart = credentials.authority().certificate().getNotBefore().toInstant();
+        return Stream.of(
+                        checks.certificate(certificateEnd(), settings.certificateLifetime(), now),
+                        checks.authority(authorityStart, now))
+                .flatMap(List::stream)
+                .toList();
     }
 
     private static String localToken(Path metadataDirectory) {

@@ -28,6 +28,7 @@ import io.ashlar.node.health.LocalChecks;
 import io.ashlar.node.health.LoggedEvents;
 import io.ashlar.node.health.Severity;
 import io.ashlar.node.health.Subjects;
+import io.ashlar.security.CertificateAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -206,6 +207,7 @@ class HealthCodesTest extends ApiFixture {
                     local("cluster", () -> LOCAL.exposure(true), () -> LOCAL.exposure(false));
             case CERTIFICATE_EXPIRING ->
                     local("node/1", () -> certificate(20), () -> certificate(44));
+            case CA_NOT_YET_VALID -> local("node/1", () -> authority(30), () -> authority(0));
             case OPEN_FILES_LOW ->
                     local(
                             "node/1",
@@ -266,6 +268,14 @@ class HealthCodesTest extends ApiFixture {
     private static List<Condition> certificate(int daysLeft) {
         Instant now = Instant.now();
         return LOCAL.certificate(now.plus(Duration.ofDays(daysLeft)), Duration.ofDays(90), now);
+    }
+
+    private static List<Condition> authority(int daysAhead) {
+        Instant now = Instant.now();
+        var authority =
+                CertificateAuthority.create(
+                        UUID.randomUUID(), now.plus(Duration.ofDays(daysAhead)));
+        return LOCAL.authority(authority.certificate().getNotBefore().toInstant(), now);
     }
 
     private Problem log(Marker marker) {
