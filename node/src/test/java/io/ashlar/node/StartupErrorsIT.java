@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,7 +125,17 @@ class StartupErrorsIT {
         return lines.getFirst();
     }
 
+    /** A wrapper for {@link #start}; the script gets the directory as $0. */
+    private String[] inMountNamespace(String script, String directory) {
+        String path = home.resolve(directory).toString();
+        return new String[] {"unshare", "--map-root-user", "--mount", "sh", "-c", script, path};
+    }
+
     private void awaitHealthy() {
+        awaitStatus("\"health\":\"HEALTHY\"");
+    }
+
+    private void awaitStatus(String text) {
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request =
                     HttpRequest.newBuilder(
@@ -137,7 +148,7 @@ class StartupErrorsIT {
                     .until(() ->
                             client.send(request, HttpResponse.BodyHandlers.ofString())
                                     .body()
-                                    .contains("\"health\":\"HEALTHY\""));
+                                    .contains(text));
         }
     }
 
@@ -203,12 +214,20 @@ class StartupErrorsIT {
 
         Files.move(home.resolve("data"), home.resolve("unmounted"));
         Files.createDirectory(home.resolve("data"));
-        assertThat(refusal(start(configuration(CLUSTER)), 1))
-                .contains("data is empty")
-                .contains("mount its disk");
-        assertThat(filesIn("data")).isEmpty();
+        Process withoutDisk = start(configuration(CLUSTER));
+        awaitStatus("data is empty; mount its disk");
+        stop(withoutDisk);
+        assertThat(home.resolve("data")).isEmptyDirectory();
         Files.delete(home.resolve("data"));
+        Process withoutDirectory = start(configuration(CLUSTER));
+        awaitStatus("data is not a directory");
+        stop(withoutDirectory);
         Files.move(home.resolve("unmounted"), home.resolve("data"));
+
+        String remount = "mount --bind -o ro \"$0\" \"$0\" && exec \"$@\"";
+        Process readOnly = start(configuration(CLUSTER), inMountNamespace(remount, "data"));
+        awaitStatus("data is on a read-only file system");
+        stop(readOnly);
 
         Process again = start(configuration(CLUSTER));
         awaitHealthy();
@@ -240,17 +259,24 @@ class StartupErrorsIT {
     @Test
     void aFullDiskIsToldInOneLine() throws Exception {
         for (String directory : new String[] {"metadata", "data"}) {
-            Process process =
-                    start(
-                            configuration(CLUSTER),
-                            "unshare",
-                            "--map-root-user",
-                            "--mount",
-                            "sh",
-                            "-c",
-                            "mount -t tmpfs -o size=1m tmpfs \"$0\" && exec \"$@\"",
-                            home.resolve(directory).toString());
+            String mount = "mount -t tmpfs -o size=1m tmpfs \"$0\" && exec \"$@\"";
+            Process process = start(configuration(CLUSTER), inMountNamespace(mount, directory));
             assertThat(refusal(process, 1)).contains(directory).contains("is full: 1 MiB free");
+        }
+    }
+
+    /** A parent that was created under umask 027 is named, instead of "is not a directory". */
+    @Test
+    void aParentThatMayNotBeEnteredIsNamed() throws Exception {
+        Path parent = Files.createDirectories(home.resolve("disks/data")).getParent();
+        Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rw-------"));
+        try {
+            // Root has no capabilities in a user namespace without a mapping.
+            String configuration = configuration(CLUSTER).replace("[data]", "[disks/data]");
+            assertThat(refusal(start(configuration, "unshare", "--user"), 2))
+                    .contains("this user may not enter " + parent + ";");
+        } finally {
+            Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwx------"));
         }
     }
 

@@ -7,6 +7,7 @@ import io.ashlar.common.SavedText;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.node.OperatorException;
+import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -359,11 +360,15 @@ public final class ConfigurationFile {
                             + "; name it there if it founds the cluster, else remove 'bootstrap'");
         }
         existingDirectory("metadataDirectory", configuration.metadataDirectory(), top);
+        Set<Path> used = NodeDirectory.usedDataDirectories(configuration.metadataDirectory());
         Set<Path> seen = new LinkedHashSet<>();
         for (int i = 0; i < configuration.dataDirectories().size(); i++) {
             Path directory = configuration.dataDirectories().get(i);
             String key = "dataDirectories[" + i + "]";
-            existingDirectory(key, directory, top);
+            // A directory that held a device may be gone with its disk. The node starts without it.
+            if (!used.contains(directory)) {
+                existingDirectory(key, directory, top);
+            }
             if (!seen.add(directory) || directory.equals(configuration.metadataDirectory())) {
                 throw top.wrong(key, directory + " is used twice; give each its own directory");
             }
@@ -391,13 +396,9 @@ public final class ConfigurationFile {
 
     /** A directory that is missing may be a disk that is not mounted: it is never created. */
     private static void existingDirectory(String key, Path directory, Section top) {
-        if (!Files.isDirectory(directory)) {
-            throw top.wrong(
-                    key, directory + " is not a directory; create it, or mount its disk, first");
-        }
-        if (!Files.isWritable(directory)) {
-            throw top.wrong(
-                    key, directory + " may not be written by this user; change its owner or mode");
+        Optional<String> problem = Directories.problem(directory);
+        if (problem.isPresent()) {
+            throw top.wrong(key, problem.get());
         }
     }
 }

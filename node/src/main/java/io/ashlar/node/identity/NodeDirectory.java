@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -29,6 +30,8 @@ import java.util.UUID;
 public final class NodeDirectory implements AutoCloseable {
     /** An incarnation is milliseconds since 1970 and so many random bits: some 61 bits in all. */
     private static final int RANDOM_BITS = 20;
+
+    private static final String DEVICES = "devices";
 
     private final Path directory;
     private final FileChannel lockChannel;
@@ -48,7 +51,7 @@ public final class NodeDirectory implements AutoCloseable {
         this.lockChannel = lockChannel;
         this.identity = new StateFile(directory, "identity");
         this.incarnation = new StateFile(directory, "incarnation");
-        this.devices = new StateFile(directory, "devices");
+        this.devices = new StateFile(directory, DEVICES);
         this.failures = new StateFile(directory, "failed-devices");
         this.formats = new StateFile(directory, "formats");
     }
@@ -183,8 +186,17 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** The directories in which a node last saw its devices. Does not take the lock. */
+    public static Set<Path> usedDataDirectories(Path directory) {
+        return Set.copyOf(readDevices(directory, new StateFile(directory, DEVICES)).values());
+    }
+
     /** The devices of this node, each with the directory in which it was last seen. */
     public Map<DeviceId, Path> devices() {
+        return readDevices(directory, devices);
+    }
+
+    private static Map<DeviceId, Path> readDevices(Path directory, StateFile devices) {
         try {
             Map<DeviceId, Path> known = new LinkedHashMap<>();
             if (devices.exists()) {

@@ -3,8 +3,12 @@ package io.ashlar.node.startup;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
+import io.ashlar.node.configuration.Directories;
 import io.ashlar.node.identity.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +38,8 @@ final class DeviceLayout {
      */
     private static final String REPLACES = "replaces-";
 
+    private static final String RESTART = ", then restart the node";
+
     /** What is to be done with one directory. */
     sealed interface Action {
         /** It holds this device. */
@@ -41,6 +47,14 @@ final class DeviceLayout {
 
         /** It holds, or stands for, a device that cannot be used. */
         record LeaveOut(DeviceId device, String reason) implements Action {}
+
+        /**
+         * It stands for a device that has not failed, but is not mounted or not accessible. Nothing
+         * is written there, and a later start uses the device again.
+         *
+         * @param reason includes the remedy
+         */
+        record Absent(DeviceId device, String reason) implements Action {}
 
         /** It is new, and no device is missing. */
         record Format() implements Action {}
@@ -59,6 +73,7 @@ final class DeviceLayout {
 
     private final NodeDirectory directory;
     private final List<Path> paths;
+    private final MountTable mounts;
     private final Map<DeviceId, Path> lastSeen;
     private final Map<DeviceId, Path> found = new LinkedHashMap<>();
     private final Map<Path, DeviceException> unreadable = new HashMap<>();
@@ -67,8 +82,9 @@ final class DeviceLayout {
     /** Known devices that were not found, and that no directory stands for yet. */
     private final List<DeviceId> missing = new ArrayList<>();
 
-    private DeviceLayout(NodeDirectory directory, List<Path> paths) {
+    private DeviceLayout(NodeDirectory directory, List<Path> paths, MountTable mounts) {
         this.directory = directory;
+        this.mounts = mounts;
         this.paths = paths;
         this.lastSeen = directory.devices();
     }
@@ -76,11 +92,13 @@ final class DeviceLayout {
     /**
      * Returns an action for each path, in the order of the paths.
      *
-     * @throws OperatorException if a disk may not be mounted, or is there twice
+     * @throws OperatorException if a new directory may be a bare mount point, or a disk is there
+     *     twice
      * @throws DeviceException if an identity cannot be read, and no known device is missing
      */
-    static SequencedMap<Path, Action> plan(NodeDirectory directory, List<Path> paths) {
-        return new DeviceLayout(directory, paths).plan();
+    static SequencedMap<Path, Action> plan(
+            NodeDirectory directory, List<Path> paths, MountTable mounts) {
+        return new DeviceLayout(directory, paths, mounts).plan();
     }
 
     private SequencedMap<Path, Action> plan() {
@@ -135,11 +153,23 @@ final class DeviceLayout {
                 directory
                         .failureOf(id)
                         .<Action>map(reason -> new Action.LeaveOut(id, reason))
-                        .orElseGet(() -> new Action.Open(id)));
+                        .orElseGet(() -> openIfWritable(id, path)));
+    }
+
+    /** A read-only file system is how ext4 reacts to a failing disk; a wrong mode is a mistake. */
+    private static Action openIfWritable(DeviceId id, Path path) {
+        Optional<String> problem = Directories.problem(path);
+        if (problem.isEmpty()) {
+            return new Action.Open(id);
+        }
+        if (Directories.isReadOnly(path)) {
+            return new Action.Absent(id, problem.get() + RESTART);
+        }
+        throw OperatorException.configuration(problem.get());
     }
 
     private void planConfirmed(Path path) {
-        if (unreadable.containsKey(path)) {
+        if (unreadable.containsKey(path) || whyNotFormat(path, mounts).isPresent()) {
             return;
         }
         for (DeviceId id : lastSeen.keySet()) {
@@ -167,13 +197,34 @@ final class DeviceLayout {
         }
         Optional<DeviceId> moved = lastSeenIn(path);
         if (moved.isPresent()) {
-            throw refusal(
-                    path,
-                    moved.get(),
-                    "was there and has moved; mount a disk there, or remove the directory from"
-                            + " dataDirectories; if it is a new disk");
+            throw OperatorException.start(
+                    ("%s is empty, device %s was there and has moved; mount a disk there, or remove"
+                                    + " the directory from dataDirectories; %s")
+                            .formatted(path, moved.get(), howToConfirm(path, moved.get())));
+        }
+        Optional<String> obstacle = whyNotFormat(path, mounts).or(this::absentDevice);
+        if (obstacle.isPresent()) {
+            throw OperatorException.start(path + " is not formatted: " + obstacle.get());
         }
         actions.put(path, new Action.Format());
+    }
+
+    /** An absent disk may be meant for any empty directory. */
+    private Optional<String> absentDevice() {
+        return paths.stream()
+                .map(actions::get)
+                .filter(Action.Absent.class::isInstance)
+                .map(action -> ((Action.Absent) action).device())
+                .findFirst()
+                .map(id ->
+                        "device "
+                                + id
+                                + " is missing; mount or replace its disk before you add another");
+    }
+
+    /** Returns the problem and its remedy if no device may be created in the directory. */
+    static Optional<String> whyNotFormat(Path path, MountTable mounts) {
+        return mounts.missingMount(path).or(() -> Directories.problem(path));
     }
 
     /**
@@ -187,24 +238,36 @@ final class DeviceLayout {
         if (failure.isPresent()) {
             actions.put(path, new Action.LeaveOut(id, failure.get()));
         } else if (problem == null) {
-            Path former = lastSeen.get(id);
-            throw refusal(
-                    path,
-                    id,
-                    (path.equals(former) ? "was there" : "was in " + former + " and is missing")
-                            + "; mount its disk; if there is a new one in its place");
+            actions.put(path, new Action.Absent(id, whyAbsent(path, id)));
         } else if (problem.isDeviceBroken()) {
             actions.put(path, new Action.LeaveOut(id, String.valueOf(problem.getMessage())));
+        } else if (problem.getCause() instanceof IOException cause
+                && !(cause instanceof AccessDeniedException)) {
+            String reason = "%s cannot be read (%s); check its disk";
+            actions.put(
+                    path,
+                    new Action.Absent(id, reason.formatted(path, Reason.of(cause)) + RESTART));
         } else {
             throw problem;
         }
     }
 
-    private static OperatorException refusal(Path path, DeviceId id, String advice) {
+    private String whyAbsent(Path path, DeviceId id) {
+        Optional<String> missingMount = mounts.missingMount(path);
+        if (missingMount.isPresent()) {
+            return missingMount.get() + RESTART;
+        }
+        Optional<String> problem = Directories.problem(path);
+        if (problem.isPresent()) {
+            return "its disk is not mounted or not accessible: " + problem.get() + RESTART;
+        }
+        return "%s is empty; mount its disk%s; %s".formatted(path, RESTART, howToConfirm(path, id));
+    }
+
+    /** The advice for an operator whose empty directory is a new disk. Ends with a command. */
+    static String howToConfirm(Path path, DeviceId id) {
         String quoted = marker(path, id).toString().replace("'", "'\\''");
-        return OperatorException.start(
-                "%s is empty, device %s %s, say so, and start the node again: touch '%s'"
-                        .formatted(path, id, advice, quoted));
+        return "if it is a new disk, confirm that before the next start: touch '" + quoted + "'";
     }
 
     /** Those that held a device come first: they are the likelier place of a missing one. */

@@ -42,6 +42,7 @@ final class DeviceSet implements AutoCloseable {
         @Nullable DeviceId id;
         volatile @Nullable ChunkDevice device; // also read without the lock
         @Nullable String failure;
+        boolean isAbsent;
         boolean isBusy;
 
         Slot(Path path) {
@@ -51,6 +52,7 @@ final class DeviceSet implements AutoCloseable {
 
     private final NodeConfiguration configuration;
     private final NodeDirectory directory;
+    private final MountTable mounts;
     private final int indexFiles;
     private final Clock clock;
     private final RandomSource random;
@@ -62,10 +64,12 @@ final class DeviceSet implements AutoCloseable {
     private DeviceSet(
             NodeConfiguration configuration,
             NodeDirectory directory,
+            MountTable mounts,
             int indexFiles,
             Clock clock,
             RandomSource random) {
         this.configuration = configuration;
+        this.mounts = mounts;
         this.directory = directory;
         this.indexFiles = indexFiles;
         this.clock = clock;
@@ -84,7 +88,18 @@ final class DeviceSet implements AutoCloseable {
             int indexFiles,
             Clock clock,
             RandomSource random) {
-        DeviceSet devices = new DeviceSet(configuration, directory, indexFiles, clock, random);
+        return open(configuration, directory, MountTable.SYSTEM, indexFiles, clock, random);
+    }
+
+    static DeviceSet open(
+            NodeConfiguration configuration,
+            NodeDirectory directory,
+            MountTable mounts,
+            int indexFiles,
+            Clock clock,
+            RandomSource random) {
+        DeviceSet devices =
+                new DeviceSet(configuration, directory, mounts, indexFiles, clock, random);
         boolean complete = false;
         try {
             devices.openAll();
@@ -100,7 +115,8 @@ final class DeviceSet implements AutoCloseable {
     }
 
     private void openAll() {
-        Map<Path, Action> plan = DeviceLayout.plan(directory, configuration.dataDirectories());
+        Map<Path, Action> plan =
+                DeviceLayout.plan(directory, configuration.dataDirectories(), mounts);
         plan.keySet().forEach(path -> slots.add(new Slot(path)));
         // New directories last: opening a device may still refuse the start.
         Map<DeviceId, Path> present = new LinkedHashMap<>();
@@ -119,6 +135,13 @@ final class DeviceSet implements AutoCloseable {
         return switch (action) {
             case Action.Open(DeviceId id) -> open(slot, id);
             case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
+            case Action.Absent(DeviceId id, String reason) -> {
+                slot.id = id;
+                slot.failure = reason;
+                slot.isAbsent = true;
+                LOG.error("starting without device {}: {}", id, reason);
+                yield id;
+            }
             case Action.Format() -> open(slot, format(slot.path));
             case Action.FormatConfirmed(Path marker, Optional<DeviceId> replaced) -> {
                 replaced.ifPresent(id -> directory.noteFailure(id, "its disk was replaced"));
@@ -267,8 +290,10 @@ final class DeviceSet implements AutoCloseable {
     ChunkDevice replace(DeviceId id) {
         Slot slot;
         ChunkDevice old;
+        boolean isAbsent;
         synchronized (this) {
             slot = failedSlot(id);
+            isAbsent = slot.isAbsent;
             slot.isBusy = true;
             old = slot.device;
             slot.device = null;
@@ -278,11 +303,13 @@ final class DeviceSet implements AutoCloseable {
             if (old != null) {
                 old.close();
             }
+            checkIsNewDisk(slot.path, id, isAbsent);
             ChunkDevice device = replace(slot.path, id);
             synchronized (this) {
                 slot.device = device;
                 slot.id = device.id();
                 slot.failure = null;
+                slot.isAbsent = false;
             }
             LOG.info("device {} in {} takes the place of {}", device.id(), slot.path, id);
             return device;
@@ -310,8 +337,21 @@ final class DeviceSet implements AutoCloseable {
                 "this node has no device " + id + "; 'ashlar node show' lists its devices");
     }
 
+    /** Refuses a bare mount point, before anything is written or the device is written off. */
+    private void checkIsNewDisk(Path path, DeviceId id, boolean isAbsent) {
+        Optional<String> obstacle = DeviceLayout.whyNotFormat(path, mounts);
+        if (obstacle.isPresent()) {
+            throw new DeviceException(obstacle.get());
+        }
+        checkHoldsNoSoundDevice(path, id, isAbsent);
+        if (isAbsent && !mounts.isMountPoint(path)) {
+            throw new DeviceException(
+                    "%s is not a mount point; mount the new disk there, or %s"
+                            .formatted(path, DeviceLayout.howToConfirm(path, id)));
+        }
+    }
+
     private ChunkDevice replace(Path path, DeviceId id) {
-        checkHoldsNoSoundDevice(path, id);
         directory.noteFailure(id, "its disk was replaced");
         RocksChunkDevice.setAside(path, id)
                 .ifPresent(aside ->
@@ -331,12 +371,20 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /** Another disk of this node may have been mounted there since the start. */
-    private void checkHoldsNoSoundDevice(Path path, DeviceId replaced) {
+    private void checkHoldsNoSoundDevice(Path path, DeviceId replaced, boolean isAbsent) {
         DeviceId present;
         try {
-            present = RocksChunkDevice.identify(path).orElse(replaced);
+            present = RocksChunkDevice.identify(path).orElse(null);
         } catch (DeviceException _) {
             return; // an unreadable identity is one of the reasons to replace a device
+        }
+        if (present == null) {
+            return;
+        }
+        if (isAbsent && present.equals(replaced)) {
+            throw new DeviceException(
+                    "the disk of device %s is back in %s; restart the node to use it"
+                            .formatted(replaced, path));
         }
         if (!present.equals(replaced)
                 && directory.devices().containsKey(present)

@@ -78,7 +78,18 @@ class DeviceSetTest {
     }
 
     private DeviceSet open() {
-        return DeviceSet.open(configuration, directory, 64, new BootTimeClock(), random);
+        return DeviceSet.open(configuration, directory, mounts(), 64, new BootTimeClock(), random);
+    }
+
+    private MountTable mounts() {
+        return new MountTable(home.resolve("fstab"), home.resolve("mounts"));
+    }
+
+    private void list(Path table, String mountPoint) throws IOException {
+        String escaped = home.toRealPath().resolve(mountPoint).toString().replace(" ", "\\040");
+        Files.writeString(
+                table,
+                "# comment\n/dev/sda / ext4 rw 0 0\n/dev/sdb\t" + escaped + "  ext4 nofail 0 0\n");
     }
 
     private DeviceId damageTheFirst() throws IOException {
@@ -163,17 +174,83 @@ class DeviceSetTest {
         }
     }
 
-    /**
-     * Protects the wrong file system from being written to: an empty directory is no failed disk.
-     */
+    /** An unmounted disk leaves an empty directory, or none if that was below the mount point. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeStartsWithoutAnUnmountedDiskAndUsesItWhenItIsBack(boolean isDirectoryLeft)
+            throws IOException {
+        List<DeviceId> ids = startAndStop();
+        remount("two", "unmounted");
+        if (!isDirectoryLeft) {
+            Files.delete(home.resolve("two"));
+        }
+        for (int start = 0; start < 2; start++) {
+            try (DeviceSet devices = open()) {
+                assertThat(devices.capacities()).containsOnlyKeys(ids.getFirst());
+                assertThat(devices.all().getLast().id()).isEqualTo(ids.getLast());
+                assertThat(devices.all().getLast().failure().orElseThrow())
+                        .contains("mount its disk");
+                assertThatThrownBy(() -> devices.replace(ids.getLast()))
+                        .isInstanceOf(DeviceException.class)
+                        .hasMessageContaining("mount");
+            }
+        }
+        assertThat(home.resolve("two").toFile().list())
+                .isEqualTo(isDirectoryLeft ? new String[0] : null);
+        remount("unmounted", "two");
+        assertThat(startAndStop()).isEqualTo(ids);
+    }
+
+    /** A disk that is still mounted but returns I/O errors must not keep the node down. */
     @Test
-    void aDiskThatIsNotMountedKeepsTheNodeFromStarting() throws IOException {
-        open().close();
-        Files.move(home.resolve("two"), home.resolve("unmounted"));
-        Files.createDirectory(home.resolve("two"));
-        assertThatThrownBy(this::open)
-                .isInstanceOf(OperatorException.class)
-                .hasMessageContaining("is empty, device");
+    void aNodeStartsWithoutADiskThatCannotBeRead() throws IOException {
+        List<DeviceId> ids = startAndStop();
+        Files.delete(home.resolve("two/ashlar-device"));
+        // Reading the unmapped first page of a process fails with EIO.
+        Files.createSymbolicLink(home.resolve("two/ashlar-device"), Path.of("/proc/self/mem"));
+        assertThat(startAndStop()).containsExactly(ids.getFirst());
+        assertThat(directory.failureOf(ids.getLast())).isEmpty();
+    }
+
+    /** Replacing needs no restart, but must not discard the old disk if that has come back. */
+    @Test
+    void anAbsentDeviceIsReplacedOnlyByAnotherDisk() throws IOException {
+        DeviceId absent = startAndStop().getLast();
+        remount("two", "unmounted");
+        try (DeviceSet devices = open()) {
+            list(mounts().mounted(), "two");
+            remount("unmounted", "two");
+            assertThatThrownBy(() -> devices.replace(absent)).hasMessageContaining("is back in");
+            assertThat(directory.failureOf(absent)).isEmpty();
+
+            remount("two", "unmounted");
+            devices.replace(absent);
+            assertThat(devices.working()).hasSize(2);
+        }
+    }
+
+    /** The root file system stays untouched, even if the operator forgets to mount the new disk. */
+    @Test
+    void aBareMountPointOfFstabIsNeverFormatted() throws IOException {
+        configure("one", "disk 2/data");
+        list(mounts().declared(), "disk 2");
+        Path data = home.resolve("disk 2/data");
+        assertThatThrownBy(this::startAndStop).hasMessageContaining("disk 2, which is not mounted");
+        assertThat(data).isEmptyDirectory();
+
+        list(mounts().mounted(), "disk 2");
+        DeviceId lost = startAndStop().getLast();
+        remount("disk 2/data", "unmounted");
+        Files.delete(mounts().mounted());
+        directory.noteFailure(lost, "fsync failed");
+        Files.createFile(data.resolve("replaces-" + lost));
+        try (DeviceSet devices = open()) {
+            assertThatThrownBy(() -> devices.replace(lost)).hasMessageContaining("not mounted");
+        }
+        assertThat(data.toFile().list()).containsExactly("replaces-" + lost);
+
+        list(mounts().mounted(), "disk 2");
+        assertThat(startAndStop()).hasSize(2).doesNotContain(lost);
     }
 
     /** Protects who changes a disk while the machine is off: the command that is printed works. */
@@ -199,10 +276,8 @@ class DeviceSetTest {
         remount("one", "unmounted");
         remount("two", "one");
         for (int start = 0; start < 2; start++) {
-            assertThatThrownBy(this::startAndStop)
-                    .isInstanceOf(OperatorException.class)
-                    .hasMessageContaining(home.resolve("two") + " is empty")
-                    .hasMessageContaining("replaces-" + ids.getFirst());
+            assertThat(reportedFailure())
+                    .contains(home.resolve("two") + " is empty", "replaces-" + ids.getFirst());
         }
         assertThat(home.resolve("two")).isEmptyDirectory();
         remount("unmounted", "two");
@@ -226,8 +301,12 @@ class DeviceSetTest {
     void aNewDirectoryIsNotFormattedWhileADiskIsMissing() throws IOException {
         List<DeviceId> ids = startAndStop();
         configure("one", "three");
-        assertThatThrownBy(this::startAndStop).hasMessageContaining("replaces-" + ids.getLast());
+        assertThat(reportedFailure()).contains("replaces-" + ids.getLast());
+        configure("one", "three", "four");
+        assertThatThrownBy(this::startAndStop).hasMessageContaining("four is not formatted");
         assertThat(home.resolve("three")).isEmptyDirectory();
+        assertThat(home.resolve("four")).isEmptyDirectory();
+        configure("one", "three");
         remount("two", "three");
         assertThat(startAndStop()).isEqualTo(ids);
     }
@@ -238,7 +317,9 @@ class DeviceSetTest {
         List<DeviceId> ids = startAndStop();
         configure("one", "two", "three");
         remount("two", "three");
-        runThePrintedCommand();
+        Throwable refusal = catchThrowable(this::startAndStop);
+        assertThat(refusal).isInstanceOf(OperatorException.class);
+        runTheCommandIn(refusal.getMessage());
         assertThat(startAndStop()).hasSize(3).startsWith(ids.getFirst()).endsWith(ids.getLast());
         assertThat(directory.failureOf(ids.getLast())).isEmpty();
     }
@@ -354,10 +435,22 @@ class DeviceSetTest {
         remount("spare", "two");
     }
 
+    /** Starts and stops, and returns why one device was left out. */
+    private String reportedFailure() {
+        try (DeviceSet devices = open()) {
+            List<String> failures =
+                    devices.all().stream().flatMap(device -> device.failure().stream()).toList();
+            assertThat(failures).hasSize(1);
+            return failures.getFirst();
+        }
+    }
+
     private void runThePrintedCommand() throws Exception {
-        Throwable refusal = catchThrowable(this::startAndStop);
-        assertThat(refusal).isInstanceOf(OperatorException.class);
-        String command = refusal.getMessage().substring(refusal.getMessage().indexOf("touch "));
+        runTheCommandIn(reportedFailure());
+    }
+
+    private static void runTheCommandIn(String message) throws Exception {
+        String command = message.substring(message.indexOf("touch "));
         assertThat(new ProcessBuilder("sh", "-c", command).inheritIO().start().waitFor()).isZero();
     }
 }
