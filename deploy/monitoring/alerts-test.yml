@@ -91,6 +91,18 @@ tests:
               summary: 'ashlar: a device of a will be full within two days'
               description: "Add disks or free space; 'ashlar capacity' shows what is left."
 
+  - name: a device that has stopped growing is not filling up
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_device_used_bytes{job="ashlar", instance="a", device="rebuilt"}', values: 3000x59 3000+200x20 7000x300}
+      - {series: 'ashlar_device_used_bytes{job="ashlar", instance="a", device="slowed"}', values: 6000+10x100 7000+0.1x300}
+      - {series: 'ashlar_device_capacity_bytes{job="ashlar", instance="a", device="rebuilt"}', values: 10000x400}
+      - {series: 'ashlar_device_capacity_bytes{job="ashlar", instance="a", device="slowed"}', values: 10000x400}
+    alert_rule_test:
+      - {eval_time: 135m, alertname: AshlarDeviceFillingUp}
+      - {eval_time: 3h, alertname: AshlarDeviceFillingUp}
+      - {eval_time: 5h, alertname: AshlarDeviceFillingUp}
+
   - name: damaged blocks alert for an hour
     interval: 1m
     input_series:

@@ -48,9 +48,11 @@ groups:
 
   - name: ashlar-trends
     rules:
+      # The six-hour trend outlasts a rebuild or an import, so the last half hour must confirm it.
       - alert: AshlarDeviceFillingUp
         expr: |
           predict_linear(ashlar_device_used_bytes[6h], 2 * 86400) > ashlar_device_capacity_bytes
+          and predict_linear(ashlar_device_used_bytes[30m], 2 * 86400) > ashlar_device_capacity_bytes
           and ashlar_device_used_bytes > 0.6 * ashlar_device_capacity_bytes
         for: 1h
         labels:
