@@ -252,16 +252,14 @@ final class NodeSetup {
         UserPrincipal user = serviceUser();
         List<Path> directories = new ArrayList<>(disks);
         directories.add(metadata);
-        StringBuilder mounts = new StringBuilder("[Unit]\n");
         for (Path directory : directories) {
             Files.setOwner(directory, user);
             Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-x---"));
-            mounts.append("RequiresMountsFor=")
-                    .append(quoted(directory).replace("%", "%%"))
-                    .append('\n');
         }
         Files.createDirectories(MOUNTS.resolveSibling(""));
         DurableFile.write(
-                MOUNTS, mounts.toString().getBytes(StandardCharsets.UTF_8), DurableFile.PUBLIC);
+                MOUNTS,
+                MountDependencies.dropIn(metadata, disks).getBytes(StandardCharsets.UTF_8),
+                DurableFile.PUBLIC);
     }
 }

@@ -87,6 +87,7 @@ final class PackageIT {
         } finally {
             ashlar("dev", "stop", "--dir", "cluster");
         }
+        assertThat(unpacked.resolve("share/ashlar/monitoring/alerts.yml")).isNotEmptyFile();
         assertThat(unpacked.resolve("share/doc/THIRD-PARTY-NOTICES"))
                 .content()
                 .contains("RocksDB", "OpenJDK");
@@ -99,6 +100,11 @@ final class PackageIT {
         assertThat(directory.resolve("usr/share/man/man1/ashlar-node-run.1.gz")).isNotEmptyFile();
         assertThat(directory.resolve("usr/share/bash-completion/completions/ashlar"))
                 .isNotEmptyFile();
+        for (String name : List.of("alerts.yml", "dashboard.json", "prometheus.yml")) {
+            assertThat(directory.resolve("usr/share/ashlar/monitoring").resolve(name))
+                    .hasSameBinaryContentAs(
+                            Packages.HOME.resolve("deploy/monitoring").resolve(name));
+        }
         Program.Result result =
                 Program.run(
                         TIMEOUT,
