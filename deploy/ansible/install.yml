@@ -1,5 +1,8 @@
 ---
 # Brings nodes, volumes and hosts to what the inventory says. Safe to run again.
+- name: Check the inventory
+  ansible.builtin.import_playbook: check-inventory.yml
+
 - name: Install the nodes
   ansible.builtin.import_playbook: add-node.yml
 

@@ -3,4 +3,4 @@
   ansible.builtin.systemd:
     name: multipathd
     state: reloaded
-  when: ashlar_host_attach
+  when: ashlar_host_attach | bool

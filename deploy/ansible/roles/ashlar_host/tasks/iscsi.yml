@@ -21,6 +21,12 @@
         mode: "0644"
       notify: Reload multipathd
 
+    - name: Have multipath claim Ashlar's volumes
+      ansible.builtin.copy:
+        src: 59-ashlar.rules
+        dest: /etc/udev/rules.d/59-ashlar.rules
+        mode: "0644"
+
     # A record for each portal, so that the settings do not apply to other targets.
     # Not the script module: Ansible prints its arguments at -vvv, despite no_log, and it has no standard input.
     - name: Configure a path to each portal
@@ -33,7 +39,7 @@
           - "{{ cluster.target }}"
           - "{{ item }}"
           - "{{ 'check' if ansible_check_mode else 'apply' }}"
-        stdin: "{{ ashlar_host_chap_secret | default('') }}\n"
+        stdin: "{{ ashlar_host_chap_secret | default('', true) }}\n"
       loop: "{{ portals }}"
       register: ashlar_host_record
       changed_when: "'changed' in ashlar_host_record.stdout"
@@ -41,7 +47,7 @@
       no_log: "{{ ashlar_host_chap_secret is defined }}"
 
     - name: Attach the volumes
-      when: ashlar_host_attach
+      when: ashlar_host_attach | bool
       block:
         - name: Start the services, now and at boot
           ansible.builtin.systemd:
@@ -49,6 +55,9 @@
             state: started
             enabled: true
           loop: [iscsid, multipathd]
+
+        - name: Apply the multipath configuration before the first login
+          ansible.builtin.meta: flush_handlers
 
         - name: Log in at boot
           ansible.builtin.systemd:
@@ -66,3 +75,8 @@
         - name: Look for volumes that were mapped or have grown since
           ansible.builtin.command: iscsiadm -m node -T {{ cluster.target | quote }} --rescan
           changed_when: false
+
+        - name: Make sure that every path is in a multipath map
+          ansible.builtin.script: ensure-multipath-maps
+          register: ashlar_host_maps
+          changed_when: "'changed' in ashlar_host_maps.stdout"

@@ -1,9 +1,6 @@
 ---
-- name: Check the protocol
-  ansible.builtin.assert:
-    that: ashlar_host_protocol in ['iscsi', 'nvme']
-    fail_msg: Set ashlar_host_protocol to iscsi or nvme.
-    quiet: true
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
 
 - name: Ask a node for the target's name and portals
   ansible.builtin.command: ashlar status --local -o json
@@ -15,10 +12,19 @@
   failed_when: ashlar_host_status.rc != 0 and not ansible_check_mode
 
 - name: Set up the initiator
-  ansible.builtin.include_tasks: "{{ ashlar_host_protocol }}.yml"
   vars:
     cluster: "{{ ashlar_host_status.stdout | from_json }}"
-    portals: >-
-      {{ cluster.nodes | map(attribute='addresses.' + ashlar_host_protocol + 'Portals') | flatten
-         | select('search', ashlar_host_portal_pattern) | list }}
+    all_portals: "{{ cluster.nodes | map(attribute='addresses.' + ashlar_host_protocol + 'Portals') | flatten }}"
+    portals: "{{ all_portals | select('search', ashlar_host_portal_pattern) | list }}"
   when: ashlar_host_status.rc == 0
+  block:
+    - name: Check that there is a portal to connect to
+      ansible.builtin.assert:
+        that: portals | length > 0
+        fail_msg: >-
+          No portal matches ashlar_host_portal_pattern {{ ashlar_host_portal_pattern | to_json }}.
+          The cluster's portals for {{ ashlar_host_protocol }} are: {{ all_portals | join(', ') or 'none' }}.
+        quiet: true
+
+    - name: Configure the initiator, and attach the volumes
+      ansible.builtin.include_tasks: "{{ ashlar_host_protocol }}.yml"

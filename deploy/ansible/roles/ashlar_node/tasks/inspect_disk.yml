@@ -12,8 +12,8 @@
 
 - name: Refuse to format a disk that holds data
   ansible.builtin.assert:
-    that: ashlar_node_disk_kind in ['ashlar', 'blank'] or disk.device in ashlar_erase_devices
+    that: ashlar_node_disk_kind in ['ashlar', 'blank'] or disk.device in ashlar_node_erasable
     fail_msg: >-
       {{ disk.device }} holds {{ ashlar_node_disk_kind }}. To destroy that, run again with
-      -e '{"ashlar_erase_devices": ["{{ disk.device }}"]}' and --limit {{ inventory_hostname }}.
+      -e ashlar_erase_devices={{ disk.device }} and --limit {{ inventory_hostname }}.
     quiet: true

@@ -2,7 +2,7 @@
 - name: Join a secure cluster
   ansible.builtin.include_tasks: redeem_token.yml
   vars:
-    command: "{{ ['ashlar', 'node', 'join', '--node', ashlar_node_id | string] + ashlar_node_arguments }}"
+    command: "{{ ['ashlar', 'node', 'join', '--node', ashlar_node_id | int | string] + ashlar_node_arguments }}"
   when: ashlar_node_joins_securely and inventory_hostname != ashlar_node_source
 
 - name: Join an open cluster

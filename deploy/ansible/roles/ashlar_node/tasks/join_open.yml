@@ -26,7 +26,7 @@
     - name: Set up the node
       ansible.builtin.command:
         argv: >-
-          {{ ['ashlar', 'node', 'join', '--from', '/run/ashlar-join', '--node', ashlar_node_id | string]
+          {{ ['ashlar', 'node', 'join', '--from', '/run/ashlar-join', '--node', ashlar_node_id | int | string]
              + ashlar_node_arguments }}
         creates: /etc/ashlar/node.yaml
   always:

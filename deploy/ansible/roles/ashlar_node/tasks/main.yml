@@ -1,30 +1,24 @@
 ---
-- name: Check the inventory
-  ansible.builtin.assert:
-    that:
-      - ashlar_node_id is defined
-      - ashlar_disks | default([]) | length > 0
-      - ashlar_disks | rejectattr('path', 'defined') | length == 0
-      - ids | length == groups['ashlar_nodes'] | length
-    fail_msg: >-
-      Give every node an ashlar_node_id of its own, and ashlar_disks with a path for each disk;
-      see inventories/three-nodes.yml.
-    quiet: true
-  vars:
-    ids: >-
-      {{ groups['ashlar_nodes'] | map('extract', hostvars) | selectattr('ashlar_node_id', 'defined')
-         | map(attribute='ashlar_node_id') | map('int') | unique }}
-
-- name: Check the host addresses
-  ansible.builtin.assert:
-    that: ashlar_host_addresses is not string and ashlar_host_addresses is sequence and ashlar_host_addresses | length > 0
-    fail_msg: ashlar_host_addresses is a list, such as [192.0.2.1, '2001:db8::1'].
-    quiet: true
-
 - name: Look for a configuration
   ansible.builtin.stat:
     path: /etc/ashlar/node.yaml
   register: ashlar_node_file
+
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+  vars:
+    ashlar_node_needs_disks: true
+    ashlar_node_is_new: "{{ not ashlar_node_file.stat.exists }}"
+
+- name: Check that there is a package
+  ansible.builtin.import_tasks: check_package.yml
+
+- name: Choose how new nodes join, and check that they can
+  ansible.builtin.include_tasks: plan_setup.yml
+  when: ashlar_node_any_new
+
+- name: Check all disks before any is changed
+  ansible.builtin.import_tasks: check_disks.yml
 
 - name: Check the transport, and install its libraries
   ansible.builtin.import_tasks: prepare_transport.yml
@@ -34,7 +28,13 @@
 
 - name: Prepare the disks
   ansible.builtin.include_tasks: disk.yml
-  loop: "{{ ashlar_disks | selectattr('device', 'defined') }}"
+  loop: "{{ ashlar_node_devices_declared }}"
+  loop_control:
+    loop_var: disk
+
+- name: Create the data directories that are not mount points of the role
+  ansible.builtin.include_tasks: directory.yml
+  loop: "{{ ashlar_disks | rejectattr('device', 'defined') }}"
   loop_control:
     loop_var: disk
 
@@ -50,9 +50,7 @@
 
 - name: Set up a new node
   ansible.builtin.include_tasks: setup.yml
-  when: >-
-    not ansible_check_mode
-    and ansible_play_hosts | map('extract', hostvars, ['ashlar_node_file', 'stat', 'exists']) | reject | list | length > 0
+  when: ashlar_node_any_new and not ansible_check_mode
 
 - name: Configure and start the node
   ansible.builtin.include_tasks: service.yml

@@ -1,7 +1,4 @@
 ---
-- name: Check that there is a package
-  ansible.builtin.import_tasks: check_package.yml
-
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ ashlar_package }}"

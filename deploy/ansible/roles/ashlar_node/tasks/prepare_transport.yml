@@ -1,11 +1,5 @@
 ---
 # Checks ashlar_transport before anything is changed, and installs what it needs.
-- name: Check the name of the transport
-  ansible.builtin.assert:
-    that: ashlar_transport in ['tcp', 'ucx']
-    fail_msg: ashlar_transport is {{ ashlar_transport | to_json }}; set it to tcp or ucx.
-    quiet: true
-
 - name: Prepare for UCX
   when: ashlar_transport == 'ucx'
   block:

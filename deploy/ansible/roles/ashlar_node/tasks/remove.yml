@@ -6,6 +6,9 @@
     fail_msg: Name a node of the inventory with -e node=NAME.
     quiet: true
 
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
 - name: Read the cluster's status
   ansible.builtin.command: ashlar status --local -o json
   register: ashlar_node_status
@@ -32,12 +35,12 @@
   when: ashlar_node_records | length > 0 and not ansible_check_mode
   block:
     - name: Start draining the node
-      ansible.builtin.command: ashlar node drain {{ hostvars[node].ashlar_node_id }} --local
+      ansible.builtin.command: ashlar node drain {{ hostvars[node].ashlar_node_id | int }} --local
       changed_when: true
       when: ashlar_node_records[0].adminState != 'DRAINING'
 
     - name: Wait until it holds nothing
-      ansible.builtin.command: ashlar node show {{ hostvars[node].ashlar_node_id }} --local -o json
+      ansible.builtin.command: ashlar node show {{ hostvars[node].ashlar_node_id | int }} --local -o json
       changed_when: false
       register: ashlar_node_drained
       until: >-
@@ -46,6 +49,13 @@
         and (ashlar_node_drained.stdout | from_json).volumes == 0
       retries: "{{ ashlar_drain_timeout | int // 5 }}"
       delay: 5
+
+    - name: Wait until the cluster can do without it
+      ansible.builtin.import_tasks: ok_to_stop.yml
+      vars:
+        ashlar_node_to_stop: "{{ hostvars[node].ashlar_node_id }}"
+        ashlar_node_is_restarted: false
+      when: (ashlar_node_drained.stdout | from_json).up
 
     - name: Stop it, if its machine still answers
       ansible.builtin.systemd:
@@ -56,7 +66,7 @@
       ignore_unreachable: true
 
     - name: Remove it from the cluster
-      ansible.builtin.command: ashlar node remove {{ hostvars[node].ashlar_node_id }} --yes --local
+      ansible.builtin.command: ashlar node remove {{ hostvars[node].ashlar_node_id | int }} --yes --local
       register: ashlar_node_removal
       changed_when: true
       until: ashlar_node_removal.rc == 0

@@ -1,4 +1,9 @@
 ---
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+  vars:
+    ashlar_node_needs_disks: true
+
 - name: Check the arguments
   ansible.builtin.assert:
     that:
@@ -14,7 +19,7 @@
     - name: Find out what the new disk holds
       ansible.builtin.import_tasks: inspect_disk.yml
 
-    # From the node's own file, since a node whose disk is dead may not start.
+    # From the node's own file, since the node may be down.
     - name: Read which device was at {{ path }}
       ansible.builtin.slurp:
         src: /var/lib/ashlar/devices
@@ -58,6 +63,12 @@
     - name: Swap the disks
       when: not ansible_check_mode
       block:
+        - name: Wait until the cluster can do without the node
+          ansible.builtin.import_tasks: ok_to_stop.yml
+          when: >-
+            (ashlar_node_seen.stdout | from_json).nodes | selectattr('id', 'equalto', ashlar_node_id | int)
+            | selectattr('up') | length > 0
+
         - name: Stop the node
           ansible.builtin.systemd:
             name: ashlar

@@ -1,6 +1,12 @@
 ---
-- name: Wait until the cluster can do without this node
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
+- name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: health.yml
+
+- name: Wait until the cluster can do without this node
+  ansible.builtin.import_tasks: ok_to_stop.yml
 
 - name: Restart the node
   ansible.builtin.systemd:

@@ -1,5 +1,8 @@
 ---
 # Runs on all nodes together. After an interruption, a second run continues.
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
 - name: Check that all nodes take part
   ansible.builtin.assert:
     that: ansible_play_hosts | sort == groups['ashlar_nodes'] | sort

@@ -14,7 +14,7 @@
     line: "{{ item.key }}: {{ item.value | to_json(ensure_ascii=false) }}"
   loop:
     - {key: dataDirectories, value: "{{ ashlar_disks | map(attribute='path') | list }}"}
-    - {key: failureDomain, value: "{{ ashlar_failure_domain }}"}
+    - {key: failureDomain, value: "{{ ashlar_failure_domain | string }}"}
   register: ashlar_node_settings
 
 - name: Apply ashlar_encrypt_data
@@ -29,6 +29,14 @@
     state: directory
     mode: "0755"
 
+- name: Name the mount units of the disks
+  ansible.builtin.command:
+    argv: "{{ ['systemd-escape', '--path', '--suffix=mount'] + ashlar_node_paths_and_parents }}"
+  register: ashlar_node_mount_units
+  changed_when: false
+  check_mode: false
+
+# Not RequiresMountsFor=, with which one dead disk would stop the node.
 - name: Have the unit wait for the disks
   ansible.builtin.template:
     src: mounts.conf.j2

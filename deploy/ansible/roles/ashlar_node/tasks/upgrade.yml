@@ -1,7 +1,11 @@
 ---
-- name: Wait until the cluster can do without this node
+- name: Wait until the cluster is healthy
   ansible.builtin.import_tasks: upgrade_health.yml
   when: not ashlar_full_stop | bool
+
+- name: Wait until the cluster can do without this node
+  ansible.builtin.import_tasks: ok_to_stop.yml
+  when: not ashlar_full_stop | bool and not ashlar_node_installed | default(false)
 
 - name: Stop the node, install the package and start the node
   ansible.builtin.import_tasks: upgrade_install.yml

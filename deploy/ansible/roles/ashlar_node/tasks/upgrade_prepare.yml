@@ -1,5 +1,8 @@
 ---
 # Sets ashlar_node_outdated. Stops no node that is running.
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
 - name: Check that there is a package
   ansible.builtin.import_tasks: check_package.yml
 

@@ -1,5 +1,8 @@
 ---
 # Creates and grows what is declared. Deletes, shrinks and unmaps nothing.
+- name: Check the variables
+  ansible.builtin.import_tasks: check_variables.yml
+
 - name: Find the API and its credentials
   ansible.builtin.import_tasks: connection.yml
 

@@ -1,13 +1,7 @@
 ---
-- name: Check the size of {{ volume.name }}
-  ansible.builtin.assert:
-    that: volume.size | default('') | string is match('^[0-9]+ ?[MGT]iB$')
-    fail_msg: Give the volume a size such as 512MiB, 100GiB or 2TiB.
-    quiet: true
-
 - name: Look up {{ volume.name }}
   ansible.builtin.uri:
-    url: "{{ ashlar_volumes_api }}/volumes/{{ volume.name | urlencode }}"
+    url: "{{ ashlar_volumes_api }}/volumes/{{ volume.name | string | urlencode }}"
     status_code: [200, 404]
   register: ashlar_volumes_found
   check_mode: false
@@ -19,7 +13,7 @@
     creation:
       name: "{{ volume.name | string }}"
       size: "{{ volume.size }}"
-      pool: "{{ volume.pool | default('default') }}"
+      pool: "{{ volume.pool | default('default') | string }}"
       anyHost: "{{ volume.any_host | default(false) | bool }}"
       encrypted: "{{ volume.encrypted | default(false) | bool }}"
       durability: "{{ volume.durability | default('sync') }}"

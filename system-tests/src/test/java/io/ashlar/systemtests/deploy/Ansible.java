@@ -35,7 +35,19 @@ final class Ansible {
     }
 
     void node(Server server, int id, String device, String path) {
-        List<Object> disks = List.of(Map.of("device", device, "path", path));
+        declare(server, id, List.of(Map.of("device", device, "path", path)));
+    }
+
+    /** Mounts the devices at /srv/ashlar/disk1 and so on. The id is quoted, as people often do. */
+    void node(Server server, int id, List<String> devices) {
+        List<Object> disks = new ArrayList<>();
+        for (String device : devices) {
+            disks.add(Map.of("device", device, "path", "/srv/ashlar/disk" + (disks.size() + 1)));
+        }
+        declare(server, Integer.toString(id), disks);
+    }
+
+    private void declare(Server server, Object id, List<Object> disks) {
         nodes.put(
                 server.name(),
                 Map.of(
@@ -69,6 +81,16 @@ final class Ansible {
                                 "all", Map.of("vars", variables),
                                 "ashlar_nodes", Map.of("hosts", nodes),
                                 "ashlar_hosts", Map.of("hosts", hosts)));
+        return play(inventory, playbook, arguments);
+    }
+
+    /** With this text as the whole inventory. */
+    Program.Result playIni(String ini, String playbook) throws IOException, InterruptedException {
+        return play(Files.writeString(servers.directory().resolve("inventory.ini"), ini), playbook);
+    }
+
+    Program.Result play(Path inventory, String playbook, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command =
                 new ArrayList<>(List.of("ansible-playbook", "-i", inventory.toString()));
         command.add(PLAYBOOKS.resolve(playbook).toString());

@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.kernel.GuestImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,14 +78,18 @@ final class Servers implements AutoCloseable {
                 "-oLogLevel=error");
     }
 
-    /** Returns when it answers over SSH. */
-    Server boot(String name, int number, int diskCount) throws IOException, InterruptedException {
+    private Path install(String name) throws IOException, InterruptedException {
         Path root = directory.resolve(name);
         run("cp", "-a", image.resolve("root").toString(), root.toString());
         Path ssh = Files.createDirectories(root.resolve("root/.ssh"));
         Files.copy(directory.resolve("key.pub"), ssh.resolve("authorized_keys"));
         Files.writeString(root.resolve("etc/hostname"), name + "\n");
+        return root;
+    }
 
+    /** Returns when it answers over SSH. */
+    Server boot(String name, int number, int diskCount) throws IOException, InterruptedException {
+        Path root = install(name);
         String namespace = "ashlar-" + name + "-" + ProcessHandle.current().pid();
         String address = NETWORK + (10 + number);
         namespace(namespace);
@@ -107,17 +112,73 @@ final class Servers implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of(SCRIPTS + "/boot", root.toString(), namespace));
         command.addAll(disks);
-        Path log = directory.resolve(name + ".log");
-        Process container = Program.start(Map.of(), command, log, log);
+        return start(new Server(name, address, root, disks), command);
+    }
+
+    /**
+     * The same system under QEMU with Debian's kernel, which has iSCSI and NVMe initiators. Besides
+     * its root disk it has a foreign disk on two paths. It has no IPv6 address, and {@link
+     * Server#root} shows only its initial files.
+     */
+    Server bootVirtualMachine(String name, int number) throws IOException, InterruptedException {
+        GuestImage guest = GuestImage.get();
+        Path root = install(name);
+        String disk = directory.resolve(name + ".img").toString();
+        run("mkfs.ext4", "-q", "-L", "system", "-d", root.toString(), disk, "2G");
+        ip("-n " + SWITCH + " tuntap add " + name + " mode tap");
+        ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
+
+        String address = NETWORK + (10 + number);
+        String options =
+                """
+                ip netns exec %s qemu-system-x86_64 -machine q35 -accel %s -cpu max -smp 2 -m 1024
+                -nodefaults -no-user-config -display none -serial stdio -device virtio-rng-pci
+                -netdev tap,id=net0,script=no,downscript=no,ifname=%s -device virtio-net-pci,netdev=net0,romfile=
+                -device virtio-scsi-pci -device scsi-hd,drive=system
+                -blockdev null-co,node-name=a,read-zeroes=on -device scsi-hd,drive=a,wwn=0x5000000000000001
+                -blockdev null-co,node-name=b,read-zeroes=on -device scsi-hd,drive=b,wwn=0x5000000000000001
+                """;
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                options.formatted(SWITCH, guest.accelerator(), name)
+                                        .strip()
+                                        .split("\\s+")));
+        command.addAll(List.of("-drive", "if=none,id=system,format=raw,cache=unsafe,file=" + disk));
+        command.addAll(
+                List.of(
+                        "-kernel",
+                        guest.kernel().toString(),
+                        "-initrd",
+                        guest.archive().toString()));
+        command.add("-append");
+        command.add(
+                "console=ttyS0 quiet net.ifnames=0 random.trust_cpu=on mitigations=off tsc=reliable nowatchdog audit=0"
+                        + " ashlar.system=system ashlar.address="
+                        + address
+                        + "/24");
+        return start(new Server(name, address, root, List.of()), command);
+    }
+
+    /** Makes all further I/O to a server's disk fail. */
+    void breakDisk(String disk) throws IOException, InterruptedException {
+        String file = run("losetup", "--noheadings", "--output", "BACK-FILE", disk).strip();
+        run("truncate", "-s", "0", file);
+        run("losetup", "--set-capacity", disk);
+    }
+
+    private Server start(Server server, List<String> command)
+            throws IOException, InterruptedException {
+        Path log = directory.resolve(server.name() + ".log");
+        Process machine = Program.start(Map.of(), command, log, log);
         cleanUp.push(() -> {
-            container.destroy(); // powers it off
-            if (!container.waitFor(Duration.ofMinutes(2))) {
-                Program.end(container);
+            machine.destroy(); // powers it off
+            if (!machine.waitFor(Duration.ofMinutes(2))) {
+                Program.end(machine);
             }
         });
-        Server server = new Server(name, address, root, disks);
         Waiting.until(
-                name + " is up",
+                server.name() + " is up",
                 TIMEOUT,
                 () -> ssh(server, "true").exitCode() == 0,
                 () -> Files.readString(log));

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param disk the image of a disk that a machine boots from, its kernel and all else in it
  * @param accelerator QEMU's {@code -accel}, under which this kernel runs reliably
  */
-record GuestImage(Path kernel, Path archive, Path disk, String accelerator) {
+public record GuestImage(Path kernel, Path archive, Path disk, String accelerator) {
     static final String THREAD_PER_CPU = "tcg,thread=multi";
 
     /** With a thread per CPU in QEMU 7.2, Linux 6.12 can panic (int3) while it patches its code. */
@@ -30,7 +30,7 @@ record GuestImage(Path kernel, Path archive, Path disk, String accelerator) {
      *
      * @throws AssertionError saying in one line why it cannot be built
      */
-    static GuestImage get() throws IOException, InterruptedException {
+    public static GuestImage get() throws IOException, InterruptedException {
         return build(home(), THREAD_PER_CPU);
     }
 

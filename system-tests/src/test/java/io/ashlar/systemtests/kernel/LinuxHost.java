@@ -15,16 +15,12 @@ final class LinuxHost {
     private static final Duration SHORT = Duration.ofSeconds(30);
     private static final Duration LONG = Duration.ofSeconds(90);
 
-    /**
-     * Silence is noticed after 4 s, and a path that is gone for 5 s gives its commands back. What
-     * dm-multipath is told is in the guest's {@code multipath.conf}.
-     */
+    /** Applies the host role's settings to every portal that was discovered. */
     private static final String SETTINGS =
             """
             set -e
-            for setting in node.session.timeo.replacement_timeout=5 \\
-                'node.conn[0].timeo.noop_out_interval=2' 'node.conn[0].timeo.noop_out_timeout=2'; do
-                iscsiadm -m node -o update -n "${setting%%=*}" -v "${setting#*=}"
+            iscsiadm -m node | while read -r portal target; do
+                configure-iscsi-path "$target" "${portal%,*}" apply < /dev/null
             done
             """;
 
@@ -114,7 +110,7 @@ final class LinuxHost {
 
     /** Logs in to all portals that were found, and puts their paths together. */
     void login() throws IOException, InterruptedException {
-        guest.run(SHORT, SETTINGS).orThrow();
+        guest.run(LONG, SETTINGS).orThrow();
         guest.run(LONG, "iscsiadm -m node --login && udevadm settle && multipathd").orThrow();
     }
 

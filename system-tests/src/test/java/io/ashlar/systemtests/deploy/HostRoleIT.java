@@ -1,0 +1,188 @@
+package io.ashlar.systemtests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.deploy.Servers.Server;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The host role on a virtual machine with stock Debian 12: its own kernel, systemd, udev and
+ * multipath defaults. Each test needs the ones before.
+ */
+@Tag("deploy")
+@Tag("needs.root")
+final class HostRoleIT {
+    private static final String ATTACH = "ashlar_host_attach=yes";
+
+    /** Rounds of verified writes, each with other data, until /run/stop exists. */
+    private static final String LOAD =
+            """
+            cat > /run/load << 'END'
+            round=0
+            until [ -e /run/stop ]; do
+                round=$((round + 1))
+                fio --name=verify --filename=$(echo /dev/disk/by-id/dm-uuid-mpath-*) --size=1m --direct=1 --ioengine=libaio \\
+                    --rw=randwrite --bs=4k --iodepth=4 --verify=crc32c --verify_fatal=1 --randseed=$round || exit 1
+                echo >> /run/rounds
+            done
+            END
+            touch /run/rounds && systemd-run --unit=load --remain-after-exit sh /run/load
+            """;
+
+    private static final Servers SERVERS = new Servers();
+    private static InstalledCluster cluster;
+    private static Server host;
+
+    @BeforeAll
+    static void boot() throws Exception {
+        cluster = new InstalledCluster(SERVERS, 1, 1, 1);
+        host = SERVERS.bootVirtualMachine("app", 9);
+        cluster.ansible().host(host);
+        cluster.ansible().set("ashlar_host_portal_pattern", "^203[.]");
+        cluster.ansible().set("ansible_timeout", 60);
+    }
+
+    @AfterAll
+    static void powerOff() throws Exception {
+        SERVERS.close();
+    }
+
+    private static String ssh(String script) throws Exception {
+        return SERVERS.ssh(host, script).orThrow().output();
+    }
+
+    private static Program.Result applyRole(String variables) throws Exception {
+        return cluster.ansible().play("install.yml", "--tags", "hosts", "-e", variables);
+    }
+
+    private static void awaitReadyPaths(int count) throws Exception {
+        Waiting.until(
+                count + " paths are ready",
+                InstalledCluster.TIMEOUT,
+                () ->
+                        ssh("multipath -ll")
+                                        .lines()
+                                        .filter(line -> line.contains("active ready running"))
+                                        .count()
+                                == count,
+                () -> ssh("multipath -ll; lsblk; journalctl -n 50"));
+    }
+
+    private static void awaitRounds() throws Exception {
+        int wanted = Integer.parseInt(ssh("wc -l < /run/rounds").strip()) + 2;
+        Waiting.until(
+                "the load goes on",
+                InstalledCluster.TIMEOUT,
+                () -> Integer.parseInt(ssh("wc -l < /run/rounds").strip()) >= wanted,
+                () -> ssh("journalctl -u load -n 50; multipath -ll"));
+    }
+
+    private static List<String> nvmePaths() throws Exception {
+        return Pattern.compile("traddr=([^,]+),")
+                .matcher(ssh("nvme list-subsys"))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @Test
+    @Order(1)
+    void theStringFalseDoesNotAttach() throws Exception {
+        applyRole("ashlar_host_attach=false").orThrow();
+        assertThat(ssh("iscsiadm -m node").lines()).hasSize(3);
+        assertThat(ssh("iscsiadm -m session || true")).isEmpty();
+    }
+
+    @Test
+    @Order(2)
+    void theVolumeGetsAMapAndOtherDisksDoNot() throws Exception {
+        applyRole(ATTACH).orThrow();
+        awaitReadyPaths(3);
+        assertThat(ssh("multipath -ll"))
+                .containsOnlyOnce("ASHLAR,Volume")
+                .contains("queue_if_no_path", "prio=50");
+        // The machine has another array's disk on two paths.
+        assertThat(ssh("lsblk -ndo VENDOR").lines().filter(line -> line.startsWith("QEMU")))
+                .hasSize(3);
+        assertThat(ssh("dmsetup ls --target multipath").lines()).hasSize(1);
+    }
+
+    @Test
+    @Order(3)
+    void aVerifyingLoadSurvivesTheRestartOfTheOwnerAndItsCrash() throws Exception {
+        ssh(LOAD);
+        for (String command :
+                List.of("systemctl restart ashlar", "systemctl kill --signal=KILL ashlar")) {
+            awaitRounds();
+            cluster.ssh(cluster.ashlar("volume show load").path("owner").asInt(), command);
+            awaitRounds();
+            cluster.awaitHealthy();
+            awaitReadyPaths(3);
+        }
+        awaitRounds();
+        ssh(
+                "touch /run/stop; while [ $(systemctl show -P SubState load) = running ]; do sleep 1; done");
+        assertThat(ssh("systemctl show -P Result load")).isEqualTo("success\n");
+        assertThat(ssh("dmesg")).doesNotContainPattern("I/O error.* dm-");
+    }
+
+    @Test
+    @Order(4)
+    void aVolumeThatIsMappedLaterGetsAMapWithoutTheRole() throws Exception {
+        cluster.ashlar("volume create later --size 16MiB --any-host");
+        ssh("iscsiadm -m session --rescan");
+        awaitReadyPaths(6);
+    }
+
+    @Test
+    @Order(5)
+    void aHostOfAnEarlierReleaseGetsMapsUnlessAPathIsInUse() throws Exception {
+        ssh(
+                """
+                set -e
+                rm /etc/udev/rules.d/59-ashlar.rules
+                udevadm control --reload
+                iscsiadm -m node --logout
+                multipath -F && multipath -W
+                iscsiadm -m node --login
+                udevadm settle
+                path=$(ls /dev/disk/by-path/ip-* | head -n 1)
+                mkfs.ext4 -q -F $path && mount $path /mnt
+                """);
+        assertThat(ssh("multipath -ll")).as("with Debian's defaults").isEmpty();
+        Program.Result refused = applyRole(ATTACH);
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.output()).contains("is in use without multipathing");
+
+        ssh("umount /mnt");
+        applyRole(ATTACH).orThrow();
+        awaitReadyPaths(6);
+    }
+
+    @Test
+    @Order(6)
+    void thePatternLimitsNvmePathsAndAllPathsReturnAfterAReboot() throws Exception {
+        String[] selected = {cluster.node(1).address(), cluster.node(3).address()};
+        applyRole("ashlar_host_protocol=nvme ashlar_host_portal_pattern=113.1[13]:").orThrow();
+        assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
+
+        String bootId = "cat /proc/sys/kernel/random/boot_id";
+        String before = ssh(bootId);
+        SERVERS.ssh(host, "systemctl reboot");
+        Waiting.until(
+                "the host has rebooted",
+                InstalledCluster.TIMEOUT,
+                () -> !ssh(bootId).equals(before));
+        ssh("systemctl is-system-running --wait || true");
+        assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
+        awaitReadyPaths(6);
+    }
+}
