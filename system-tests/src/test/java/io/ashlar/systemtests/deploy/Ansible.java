@@ -110,7 +110,8 @@ final class Ansible {
                 changes(result),
                 Duration.ofNanos(System.nanoTime() - began).toSeconds());
         Files.writeString(
-                servers.directory().resolve(++runs + "-" + playbook + ".log"),
+                servers.directory()
+                        .resolve(++runs + "-" + Path.of(playbook).getFileName() + ".log"),
                 result.output() + result.errors());
         return result;
     }

@@ -220,6 +220,44 @@ final class DeployIT {
         assertImageIsReadThrough(NODES.getFirst());
     }
 
+    /** The playbooks' own health checks come first, so this runs the role's last check alone. */
+    @Test
+    @Order(4)
+    void noVoterIsStoppedWhileAnotherIsDownAlsoWithAnEarlierRelease() throws Exception {
+        String text =
+                """
+                - hosts: store1
+                  gather_facts: false
+                  tasks:
+                    - import_role: {name: "%s/deploy/ansible/roles/ashlar_node", tasks_from: ok_to_stop}
+                """;
+        String playbook =
+                Files.writeString(
+                                SERVERS.directory().resolve("stop.yml"),
+                                text.formatted(Packages.HOME))
+                        .toString();
+        ssh(NODES.get(2), "systemctl stop ashlar");
+        Program.Result refused = ansible.play(playbook, "-e", "ashlar_health_timeout=3");
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.output()).contains("node 1 must not be stopped now");
+
+        Path earlier = NODES.getFirst().root().resolve("usr/local/bin/ashlar");
+        Files.writeString(
+                earlier,
+                """
+                #!/bin/sh
+                [ "$2" = ok-to-stop ] || exec /usr/bin/ashlar "$@"
+                echo "ashlar: there is no command 'ashlar node ok-to-stop'" >&2
+                exit 2
+                """);
+        ssh(NODES.getFirst(), "chmod +x /usr/local/bin/ashlar");
+        assertThat(ansible.play(playbook).output()).contains("would leave no majority");
+        Files.delete(earlier);
+
+        ssh(NODES.get(2), "systemctl start ashlar");
+        ansible.play(playbook).orThrow();
+    }
+
     @Test
     @Order(5)
     void aFourthNodeJoinsButItsUsedDiskIsErasedOnlyOnRequest() throws Exception {

@@ -180,7 +180,11 @@ final class HostRoleIT {
         Waiting.until(
                 "the host has rebooted",
                 InstalledCluster.TIMEOUT,
-                () -> !ssh(bootId).equals(before));
+                () ->
+                        SERVERS.ssh(host, bootId)
+                                .output()
+                                .lines()
+                                .anyMatch(id -> !before.contains(id)));
         ssh("systemctl is-system-running --wait || true");
         assertThat(nvmePaths()).containsExactlyInAnyOrder(selected);
         awaitReadyPaths(6);

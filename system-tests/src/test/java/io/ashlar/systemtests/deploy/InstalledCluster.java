@@ -69,8 +69,9 @@ final class InstalledCluster {
                 "all nodes are up and all replicas are in sync",
                 TIMEOUT,
                 () -> {
-                    JsonNode status = ashlar("status");
-                    return status.path("health").asString().equals("HEALTHY")
+                    String json = servers.ssh(node(1), "ashlar status -o json").output();
+                    JsonNode status = JsonMapper.shared().readTree(json);
+                    return status.path("health").asString("").equals("HEALTHY")
                             && status.path("nodes")
                                     .valueStream()
                                     .allMatch(node -> node.path("inTouch").asBoolean());

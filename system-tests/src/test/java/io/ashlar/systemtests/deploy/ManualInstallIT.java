@@ -88,6 +88,7 @@ final class ManualInstallIT {
         Waiting.until(
                 "a host is created through the proxy",
                 Duration.ofMinutes(2),
-                () -> ssh(change).contains("proxied"));
+                () -> SERVERS.ssh(server, change).output().contains("proxied"),
+                () -> SERVERS.ssh(server, change).toString());
     }
 }
