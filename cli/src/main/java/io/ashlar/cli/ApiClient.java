@@ -30,12 +30,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The nodes' interface as the command uses it. Several nodes may be named: reads go to the first
- * that answers and is in touch, changes likewise: each has a key, with which the cluster does it
- * once, so that it can be sent to the next node when one does not answer.
+ * The CLI's client for the admin API. Given several nodes, it tries them in order until one replies
+ * and has a leader. Every change has an idempotency key, so it is safe to retry on the next node.
  */
 public final class ApiClient {
-    /** Where the nodes of a development cluster listen. */
+    /** The API addresses of a development cluster. */
     public static final String DEFAULT_URLS =
             "http://127.0.0.1:7480,http://127.0.0.2:7480,http://127.0.0.3:7480";
 
@@ -49,7 +48,7 @@ public final class ApiClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final int STATUS_UNAVAILABLE = 503;
 
-    /** For the audit log: who runs this command. */
+    /** The local user, for the audit log. */
     private static final String USER =
             System.getProperty("user.name", "").replaceAll("[^!-~]", "?");
 
@@ -110,11 +109,11 @@ public final class ApiClient {
         }
     }
 
-    /** Also HOST:PORT, or an address alone, which has the port that nodes usually have. */
+    /** Also accepts HOST:PORT, or an address with the default port. */
     private static URI parse(String text, String defaultScheme) {
         boolean hasScheme = text.contains("://");
         if (!hasScheme && !text.matches("[0-9.]+|localhost|\\[.*]|.*:[0-9]+/?")) {
-            throw noAddress(text); // a word that was meant for something else
+            throw noAddress(text); // probably a misplaced argument
         }
         try {
             URI uri = URI.create(hasScheme ? text : defaultScheme + "://" + text);
@@ -132,7 +131,7 @@ public final class ApiClient {
                                         : path));
             }
         } catch (IllegalArgumentException e) {
-            // answered below
+            // reported below
         }
         throw noAddress(text);
     }
@@ -158,7 +157,7 @@ public final class ApiClient {
         return convert(get(path), MAPPER.constructType(type));
     }
 
-    /** Sends a change, and converts its answer. */
+    /** Sends a change, and converts the response. */
     public <T> T post(String path, Object body, Class<T> type) {
         return convert(change("POST", path, body), MAPPER.constructType(type));
     }
@@ -173,7 +172,7 @@ public final class ApiClient {
         }
     }
 
-    /** The answer as it came. */
+    /** The unconverted response. */
     public JsonNode get(String path) {
         return body(download(path));
     }
@@ -205,7 +204,7 @@ public final class ApiClient {
         throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
 
-    /** Sends a change; the answer is what was made, if anything. */
+    /** Sends a change; returns the response body, if any. */
     public JsonNode change(String method, String path, @Nullable Object body) {
         String key = UUID.randomUUID().toString();
         HttpResponse<byte[]> refused = null;
@@ -233,7 +232,7 @@ public final class ApiClient {
                             + ": the change may or may not have been made; check before you retry");
         }
         if (refused != null) {
-            return body(refused); // says why
+            return body(refused); // throws with the node's message
         }
         throw mismatch == null ? unreachable(silent) : CliException.failed(mismatch);
     }
@@ -271,7 +270,7 @@ public final class ApiClient {
         return nodes;
     }
 
-    /** One request to one node, with a body that is no JSON if there is any. */
+    /** One request to one node, with an optional binary body. */
     HttpResponse<byte[]> exchange(URI node, String method, String path, byte @Nullable [] body)
             throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path));
@@ -325,9 +324,9 @@ public final class ApiClient {
     }
 
     /**
-     * What a node answered.
+     * Parses a response.
      *
-     * @throws CliException if it refused; says why
+     * @throws CliException with the node's message, for an error status
      */
     static JsonNode body(HttpResponse<byte[]> response) {
         if (response.statusCode() / 100 != 2) {

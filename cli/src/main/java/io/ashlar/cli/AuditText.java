@@ -4,7 +4,7 @@ import io.ashlar.api.ClusterSchemas;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What people read of the audit log. */
+/** Formats the audit log. */
 final class AuditText {
     private AuditText() {}
 

@@ -5,7 +5,7 @@ import io.ashlar.common.ByteSize;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What people read about room. */
+/** Formats the capacity report. */
 final class CapacityText {
     private CapacityText() {}
 

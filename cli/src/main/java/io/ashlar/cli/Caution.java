@@ -7,15 +7,15 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Options of the verbs that take something away. On a terminal they ask first; where there is none,
- * nobody could answer, so they go on, save for what deletes data.
+ * The confirmation options of destructive commands. On a terminal they prompt first. Without one
+ * they proceed, unless they delete data.
  */
 public final class Caution {
     /**
-     * What is to be done.
+     * A destructive action.
      *
-     * @param what as in "this would ..."
-     * @param deletes whether data goes, now or after a while
+     * @param what completes "this would ..."
+     * @param deletes whether it deletes data, now or later
      */
     public record Deed(String what, boolean deletes) {}
 
@@ -27,7 +27,7 @@ public final class Caution {
     @Option(names = "--dry-run", description = "Show what would be done, and change nothing.")
     private boolean dryRun;
 
-    /** Sends a change to the cluster, if it is wanted, and tells what was done or would be. */
+    /** Sends a change after confirmation, or as a dry run, and prints the result. */
     void change(
             Connection connection,
             Deed deed,
@@ -46,12 +46,11 @@ public final class Caution {
         connection.print(json, () -> done.apply(json));
     }
 
-    /** Whether anybody is told what would be done: it need not be found out else. */
+    /** Whether the action's description will be shown; otherwise it need not be computed. */
     public boolean isTold() {
         return dryRun || !yes;
     }
 
-    /** Whether it is only to be told. */
     public boolean isDryRun() {
         return dryRun;
     }
@@ -61,9 +60,9 @@ public final class Caution {
     }
 
     /**
-     * Returns if it is wanted.
+     * Prompts if necessary.
      *
-     * @throws CliException if it is not
+     * @throws CliException unless the action is confirmed
      */
     public void confirm(Deed deed) {
         if (yes) {

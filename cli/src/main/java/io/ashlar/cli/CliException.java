@@ -1,11 +1,10 @@
 package io.ashlar.cli;
 
-/** The command is not done. The message is for people: what is wrong, and what to do. */
+/** A failed command. The message says what is wrong and what to do. */
 public final class CliException extends RuntimeException {
-    /** Done. */
     public static final int EXIT_OK = 0;
 
-    /** Asked, and not done. */
+    /** The request failed. */
     public static final int EXIT_FAILED = 1;
 
     /** The command line is wrong. */

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** Options that every command which talks to nodes has. */
+/** The options of every command that calls the API. */
 final class Connection {
     enum Output {
         table,
@@ -97,7 +97,7 @@ final class Connection {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    /** Prints what the node answered, or what the caller makes of it. */
+    /** Prints the response as JSON or YAML, or the caller's text. */
     void print(JsonNode json, Supplier<String> forPeople) {
         out().print(
                         switch (output) {

@@ -4,7 +4,7 @@ import io.ashlar.security.ClusterTrust;
 import java.util.Optional;
 
 /**
- * What a client of a secure cluster trusts, and what it presents.
+ * The trusted CA and the token of a secure cluster's client.
  *
  * @param trust empty: the CAs of the Java runtime, for a proxy with a public certificate
  * @param token empty if the user has none

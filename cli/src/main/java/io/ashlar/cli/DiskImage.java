@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk in what is to be imported, if that is not the disk itself. What this command cannot take
- * apart is refused with the command line that does; it works as it is printed.
+ * Extracts the disk contents from an import source that is an image or a container. A format that
+ * the CLI cannot read is rejected with a command line that converts it and works as printed.
  */
 final class DiskImage {
     private static final String OR_PLAIN = "; to import these bytes as raw data, add --plain";
@@ -30,13 +30,13 @@ final class DiskImage {
     private final PrintWriter err;
 
     /**
-     * @param name for people
+     * @param name for messages
      * @param file null for standard input
-     * @param bytes of the file; {@link PlainContents#UNKNOWN} of a pipe
+     * @param bytes the file's size; {@link PlainContents#UNKNOWN} for a pipe
      * @param start the first bytes
-     * @param end the last ones, if they can be known
-     * @param typed the command
-     * @param err for what the user should know
+     * @param end the last bytes, if available
+     * @param typed the user's command line
+     * @param err for notices
      */
     DiskImage(
             String name,
@@ -56,10 +56,10 @@ final class DiskImage {
     }
 
     /**
-     * What the disk contains; null if these are plain contents.
+     * The disk's contents; null if the source is already raw.
      *
-     * @param all of it, from the first byte on
-     * @throws CliException if it is to be unpacked first; says how
+     * @param all the source, from its first byte
+     * @throws CliException with instructions, if it must be unpacked first
      */
     @Nullable PlainContents disk(InputStream all) throws IOException {
         ImageKind kind = ImageKind.of(start, end);
@@ -103,7 +103,7 @@ final class DiskImage {
 
     // ---- images
 
-    /** The disk is in the file as it is. */
+    /** A fixed VHD is raw data plus a footer. */
     private PlainContents fixedVhd(VhdFooter footer, Path image, InputStream all)
             throws IOException {
         if (footer.type() != VhdFooter.FIXED
@@ -122,7 +122,7 @@ final class DiskImage {
                 () -> new FirstBytes(all, footer.bytes()));
     }
 
-    /** By way of a file that goes with the command. */
+    /** Converts the image with qemu-img, through a temporary file. */
     private PlainContents byQemu(ImageKind kind, Path image) throws IOException {
         VhdFooter footer = VhdFooter.of(start);
         if (footer != null && footer.type() == VhdFooter.DIFFERENCING) {
@@ -145,7 +145,7 @@ final class DiskImage {
                     raw.toFile().deleteOnExit();
                     QemuImg.toRaw(image, kind.program(), raw);
                     InputStream in = Files.newInputStream(raw);
-                    Files.delete(raw); // its contents go with the stream
+                    Files.delete(raw); // the data stays readable until the stream is closed
                     return in;
                 });
     }
@@ -155,7 +155,7 @@ final class DiskImage {
         err.flush();
     }
 
-    /** Where there was room for the image there may be some for what it has. */
+    /** Prefers the image's directory, which is likely to have enough space. */
     private static Path besides(Path image) throws IOException {
         Path directory = image.toAbsolutePath().getParent();
         return directory != null && Files.isWritable(directory)
@@ -163,7 +163,7 @@ final class DiskImage {
                 : Files.createTempFile("ashlar-", ".raw");
     }
 
-    // ---- what is packed
+    // ---- compressed files
 
     private CliException compressed(ImageKind kind) {
         String unpack =
@@ -207,7 +207,7 @@ final class DiskImage {
         return CliException.failed(name + " is " + kind.words() + ", " + how + missing + OR_PLAIN);
     }
 
-    /** What a compressed file holds; null for plain contents. */
+    /** The kind of image in a compressed file; null for raw data. */
     private static @Nullable ImageKind kindInside(String program, Path file) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.split(" ", -1)));
         command.add(file.toString());
@@ -221,7 +221,10 @@ final class DiskImage {
         }
     }
 
-    /** A fixed VHD shows only at its end. If that is too far off, the file's name decides. */
+    /**
+     * A fixed VHD is only recognizable by its footer. If the scan takes too long, the file name
+     * decides.
+     */
     private static boolean isFixedVhd(InputStream in, Path file) throws IOException {
         long deadline = System.nanoTime() + SCAN_MAX.toNanos();
         byte[] end = new byte[0];
@@ -236,7 +239,7 @@ final class DiskImage {
         return VhdFooter.atEndOf(end) != null;
     }
 
-    /** A stream that ends after so many bytes. */
+    /** Limits a stream to its first bytes. */
     private static final class FirstBytes extends FilterInputStream {
         private long left;
 

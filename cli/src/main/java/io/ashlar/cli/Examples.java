@@ -9,13 +9,13 @@ import java.util.Comparator;
 import java.util.List;
 import picocli.CommandLine;
 
-/** Examples of every verb, which stand in its help and its manual page. */
+/** The examples in each command's help and manual page. */
 final class Examples {
     private static final String RESOURCE = "examples.txt";
 
     private Examples() {}
 
-    /** Every example, as people type it, perhaps with a comment. */
+    /** All example command lines, some with a comment. */
     static List<String> all() {
         try (InputStream in = Examples.class.getResourceAsStream(RESOURCE)) {
             if (in == null) {
@@ -30,7 +30,7 @@ final class Examples {
         }
     }
 
-    /** Adds to the help of each verb its examples, and to that of several one of each. */
+    /** Adds each command's examples to its help; a command group gets one from each subcommand. */
     static void addTo(CommandLine root) {
         List<String> all = all();
         root.getSubcommands().values().forEach(command -> add(command, all));
@@ -41,7 +41,7 @@ final class Examples {
         if (!command.getSubcommands().isEmpty()) {
             command.getSubcommands().values().forEach(verb -> add(verb, all));
             if (own.isEmpty()) {
-                own = // in the order of the file, which is the one in which people need them
+                own = // in file order, which is the order of use
                         command.getSubcommands().values().stream()
                                 .flatMap(verb -> of(verb, all).stream().limit(1))
                                 .sorted(Comparator.comparingInt(all::indexOf))
@@ -59,7 +59,7 @@ final class Examples {
         }
     }
 
-    /** Those that begin with the command's name, and with no verb below it. */
+    /** The examples of this command, without those of its subcommands. */
     static List<String> of(CommandLine command, List<String> all) {
         String name = command.getCommandSpec().qualifiedName();
         return all.stream()

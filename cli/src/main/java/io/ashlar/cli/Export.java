@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One export. A file has another name until it is whole, and so does no harm to who takes it for
- * that; it tells itself, or a note beside it, where to go on.
+ * One export. The output has a temporary name until it is complete, so a partial file cannot be
+ * mistaken for a full one. The partial file, or a sidecar file, records where to resume.
  */
 final class Export {
     private static final DateTimeFormatter SNAPSHOT_NAME =
@@ -43,18 +43,18 @@ final class Export {
                     .withZone(ZoneOffset.UTC);
 
     /**
-     * What was done.
+     * An export's result.
      *
-     * @param snapshot as the node tells it
-     * @param summary how much, and how fast; and what stays for the next one
+     * @param snapshot as the API returned it
+     * @param summary size and speed, and any snapshot that is kept
      */
     record Result(JsonNode snapshot, String summary) {}
 
     /**
-     * Where an export that was interrupted had come to.
+     * The state of an interrupted export.
      *
-     * @param isWhole whether all is there, and wants only its name
-     * @param wasTaken whether the snapshot was taken for it, and goes with its end
+     * @param isWhole whether only the final rename is missing
+     * @param wasTaken whether the snapshot was taken for the export, and is deleted after it
      */
     private record Begun(
             String snapshot,
@@ -65,9 +65,9 @@ final class Export {
             boolean wasTaken) {}
 
     /**
-     * A stream that is about to begin.
+     * The header of a new stream.
      *
-     * @param key with which it is sealed
+     * @param key its encryption key, if any
      */
     private record Opening(StreamHeader header, Optional<Secret> key) {
         StreamWriter begin(OutputStream out) throws IOException {
@@ -91,8 +91,8 @@ final class Export {
 
     /**
      * @param what VOLUME or VOLUME@SNAPSHOT
-     * @param from the snapshot that only the differences from are wanted; null for all
-     * @param clear whether a stream of an encrypted volume is not to be sealed
+     * @param from the base snapshot of an increment; null for a full export
+     * @param clear whether to export an encrypted volume unencrypted
      */
     Export(
             ApiClient client,
@@ -114,7 +114,7 @@ final class Export {
         this.clear = clear;
     }
 
-    /** To a pipe, which nobody can go on with: what was taken for it goes if it breaks. */
+    /** Exports to a pipe. That cannot be resumed, so a temporary snapshot is deleted on failure. */
     String toPipe(OutputStream pipe) {
         SnapshotName snapshot = named == null ? take() : new SnapshotName(volume, named);
         boolean goes = named == null;
@@ -147,12 +147,12 @@ final class Export {
         }
     }
 
-    /** It may run already: then the command was interrupted. */
+    /** The hook may already be running, if the command was interrupted. */
     private static void removeHook(Thread atEnd) {
         try {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         } catch (IllegalStateException e) {
-            // It does what it is for.
+            // The hook cleans up.
         }
     }
 
@@ -179,7 +179,7 @@ final class Export {
         if (begun != null) {
             checkSame(part, begun, snapshot);
         }
-        // A snapshot that somebody has named, now or when it was begun, is not the export's.
+        // A snapshot that the user named, now or originally, does not belong to the export.
         boolean isOwn = named == null && (begun == null || begun.wasTaken());
         Thread atEnd = Thread.ofPlatform().unstarted(() -> leave(part, file, snapshot, isOwn));
         Runtime.getRuntime().addShutdownHook(atEnd);
@@ -210,7 +210,7 @@ final class Export {
         }
     }
 
-    /** Before anything is said of going on, since nobody could with another snapshot. */
+    /** Checks that the snapshot is still the same, before any advice to resume is printed. */
     private void checkSame(Path part, Begun begun, SnapshotName snapshot) {
         String why;
         try {
@@ -237,7 +237,7 @@ final class Export {
                         + ", and export without --resume");
     }
 
-    /** It is interrupted: what it has taken goes, unless that is wanted to go on from. */
+    /** On interruption, deletes the temporary snapshot unless a resume needs it. */
     private void leave(Path part, Path file, SnapshotName snapshot, boolean isOwn) {
         if (Files.exists(part)) {
             tellHowToGoOn(snapshot, isOwn);
@@ -255,7 +255,7 @@ final class Export {
         err.flush();
     }
 
-    /** Without the snapshot at which a stream ends no other can go on from there. */
+    /** A stream's snapshot is kept as the base of the next increment. */
     private String stays(SnapshotName snapshot) {
         return format != Format.stream || named != null
                 ? ""
@@ -278,7 +278,7 @@ final class Export {
         Files.deleteIfExists(RawFile.Note.path(part));
     }
 
-    /** By ids, since names may be given to other snapshots meanwhile. */
+    /** Names snapshots by id, because a name can be reused meanwhile. */
     private String copy(SnapshotSchemas.Snapshot seen, ExportSink sink, long start)
             throws IOException {
         Progress progress = new Progress(err, start, seen.bytes());
@@ -320,7 +320,8 @@ final class Export {
                             Files.newOutputStream(part, StandardOpenOption.APPEND), 1 << 16);
             return new StreamSink(out, StreamWriter.resume(out, read), from == null);
         }
-        Opening opening = opening(seen); // before the file, which nobody could go on with
+        Opening opening =
+                opening(seen); // before creating the file, since an empty one cannot be resumed
         OutputStream out =
                 new BufferedOutputStream(
                         Channels.newOutputStream(PrivateFile.create(part)), 1 << 16);
@@ -331,7 +332,7 @@ final class Export {
 
     private @Nullable Begun begun(Path part) {
         if (!Files.exists(part)) {
-            return null; // it had not come to that
+            return null; // interrupted before the file was created
         }
         try {
             Begun begun = format == Format.stream ? begunStream(part) : begunRaw(part);
@@ -356,7 +357,7 @@ final class Export {
                 "cannot resume " + part + ": " + why + "; remove it, and start over");
     }
 
-    /** Null if it had hardly begun, so that it begins anew. */
+    /** Null if too little was written to resume. */
     private static @Nullable Begun begunRaw(Path part) throws IOException {
         RawFile.Note note = RawFile.Note.of(part);
         if (note == null) {
@@ -366,8 +367,8 @@ final class Export {
     }
 
     /**
-     * Reads all that is there, since the end of a stream confirms what was before it. Null if it
-     * had hardly begun.
+     * Reads the whole partial stream, because its trailer checksums everything before it. Null if
+     * too little was written to resume.
      */
     private @Nullable Begun begunStream(Path part) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(part), 1 << 16)) {
@@ -402,7 +403,7 @@ final class Export {
                     }
                 }
             } catch (EOFException e) {
-                // That is where it was interrupted.
+                // The point of interruption.
             }
             return new Begun(
                     header.snapshot().name(),
@@ -429,7 +430,7 @@ final class Export {
         return Boolean.TRUE.equals(source().encrypted());
     }
 
-    /** Only streams can be sealed. */
+    /** Warns about unencrypted output; only streams can be encrypted. */
     private void tellIfInClear(String file) {
         if (format != Format.stream && !clear && isEncrypted()) {
             err.println(
@@ -442,7 +443,7 @@ final class Export {
         }
     }
 
-    /** What a stream begins with; it is sealed if the volume is encrypted. */
+    /** The stream's header; the stream is encrypted if the volume is. */
     private Opening opening(SnapshotSchemas.Snapshot seen) {
         Optional<StreamKey> key =
                 clear || !isEncrypted() ? Optional.empty() : Optional.of(StreamKeys.create(client));
@@ -462,7 +463,7 @@ final class Export {
         return new Opening(header, key.map(StreamKey::key));
     }
 
-    /** The one that the stream goes on from; null if it is whole. */
+    /** The base snapshot; null for a full export. */
     private SnapshotSchemas.@Nullable Snapshot older() {
         if (from != null && older == null) {
             older =

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         })
 final class ExportCommand implements Runnable {
     enum Format {
-        /** Plain contents, with holes. */
+        /** A sparse raw image. */
         raw,
         qcow2,
         /** For imports; see docs/export-format.md. */
@@ -89,7 +89,7 @@ final class ExportCommand implements Runnable {
         PrintWriter err = spec.commandLine().getErr();
         var export = new Export(connection.client(), err, what, from, wanted, resume, clear);
         if (file.equals("-")) {
-            // Not System.out, which does not tell when nobody reads any more.
+            // Not System.out, which hides a broken pipe.
             err.println(export.toPipe(new FileOutputStream(FileDescriptor.out)));
             return;
         }

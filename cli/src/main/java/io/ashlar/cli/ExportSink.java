@@ -4,12 +4,12 @@ import io.ashlar.common.Payload;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** Where an export goes: it gets the parts of the volume in order, and none twice. */
+/** The destination of an export. It receives each range of the volume once, in order. */
 interface ExportSink extends Closeable {
     void data(long offset, Payload data) throws IOException;
 
     void zeros(long offset, long length) throws IOException;
 
-    /** All of it has come. */
+    /** Called after the last range. */
     void finish() throws IOException;
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** Where a snapshot has data, or differs from another one; asked for page by page. */
+/** Iterates over a snapshot's allocated or changed extents, fetching them page by page. */
 final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
     private final PatientClient client;
     private final String path;
@@ -14,8 +14,8 @@ final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
     private @Nullable Long next;
 
     /**
-     * @param from the other snapshot; null for all that is there
-     * @param offset where to begin, in bytes
+     * @param from the base snapshot; null for all allocated extents
+     * @param offset where to start, in bytes
      */
     ExtentPages(PatientClient client, SnapshotName snapshot, @Nullable String from, long offset) {
         this.client = client;

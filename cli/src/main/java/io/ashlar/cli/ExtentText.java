@@ -5,16 +5,16 @@ import java.io.PrintWriter;
 import java.util.Iterator;
 import java.util.Locale;
 
-/** Prints extents as they come: of a large volume there may be more than fit into memory. */
+/** Prints extents as a stream, because a large volume's may not fit in memory. */
 final class ExtentText {
     private static final String ROW = "%16s %16s  %s%n";
 
     private ExtentText() {}
 
-    /** One document whatever the format, like the answer for a single page. */
+    /** Prints one document in every format, shaped like the response for a single page. */
     static void print(Connection connection, Iterator<SnapshotSchemas.Extent> extents) {
         PrintWriter out = connection.out();
-        extents.hasNext(); // if it is refused, before anything is printed
+        extents.hasNext(); // fails before anything is printed
         switch (connection.output()) {
             case table -> {
                 out.printf(Locale.ROOT, ROW, "OFFSET", "LENGTH", "KIND");

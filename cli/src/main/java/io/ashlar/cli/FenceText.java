@@ -3,7 +3,7 @@ package io.ashlar.cli;
 import io.ashlar.api.VolumeSchemas;
 import java.util.Locale;
 
-/** Fence certificates for people. */
+/** Formats fence certificates. */
 final class FenceText {
     private FenceText() {}
 

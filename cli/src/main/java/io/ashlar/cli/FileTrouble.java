@@ -3,14 +3,12 @@ package io.ashlar.cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What keeps a file from being written, found out before anything is begun. */
+/** Checks that an output file can be written, before any work starts. */
 final class FileTrouble {
     private FileTrouble() {}
 
     /**
-     * Returns if a file can be made there, so that nothing is begun in vain.
-     *
-     * @throws CliException if not
+     * @throws CliException if the file's directory is missing or not writable
      */
     static void checkDirectoryOf(Path file) {
         Path directory = file.toAbsolutePath().getParent();

@@ -95,7 +95,10 @@ final class HealthCommand implements Callable<Integer> {
         return "/v1/health/mutes/" + ApiClient.segment(code);
     }
 
-    /** An {@code --api} there would be ignored, and the change would go to another cluster. */
+    /**
+     * An {@code --api} before the verb would be ignored, and the change would go to another
+     * cluster.
+     */
     private void refuseOptionsBeforeVerb(Connection target) {
         var misplaced = spec.commandLine().getParseResult().matchedOptions();
         if (!misplaced.isEmpty()) {

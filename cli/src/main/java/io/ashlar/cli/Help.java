@@ -9,13 +9,13 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** How commands explain themselves, and what is wrong with a command line. */
+/** Help output and usage errors. */
 final class Help {
     private static final int WIDTH = 80;
 
     private Help() {}
 
-    /** Every command takes {@code --help}, as the message of wrong usage promises. */
+    /** Adds {@code --help} to every command, since usage errors refer to it. */
     static void addTo(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         if (!spec.optionsMap().containsKey("--help")) {
@@ -36,7 +36,10 @@ final class Help {
         command.getSubcommands().values().forEach(Help::addTo);
     }
 
-    /** Lines are never broken, so that examples can be copied; a comment that is too long moves. */
+    /**
+     * Lines are never wrapped, so that examples can be copied; a long comment moves to the next
+     * line.
+     */
     private static String footer(String... lines) {
         StringBuilder text = new StringBuilder();
         for (String line : lines) {
@@ -54,7 +57,7 @@ final class Help {
         return text.toString();
     }
 
-    /** Shows the help of a command that is named by the words after {@code ashlar}. */
+    /** Shows the help of the command that the words after {@code ashlar} name. */
     static void show(CommandLine root, List<String> words) {
         CommandLine command = root;
         for (String word : words) {
@@ -76,7 +79,7 @@ final class Help {
                 + "'";
     }
 
-    /** Picocli names Java's types and exceptions, which say nothing to who typed it. */
+    /** Removes Java type and exception names from picocli's messages. */
     private static String withoutTypes(String message) {
         return message.replaceFirst(
                         "(?s): cannot convert ('.*') to [\\w. ]*UUID \\(.*",
@@ -88,7 +91,7 @@ final class Help {
                 .replaceFirst(" is not an? (double|float)$", " is not a number");
     }
 
-    /** What is wrong, in words that name it. */
+    /** The message for a usage error. */
     static String reason(ParameterException exception) {
         if (!(exception instanceof UnmatchedArgumentException unmatched)) {
             return withoutTypes(String.valueOf(exception.getMessage()));

@@ -32,7 +32,7 @@ final class HostCommand {
         }
     }
 
-    /** Where an NVMe key comes from. */
+    /** The options that supply an NVMe key. */
     static final class KeySource {
         @Option(
                 names = "--key-file",
@@ -296,7 +296,7 @@ final class HostCommand {
                 () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
     }
 
-    /** A host with secrets for one protocol cannot use the other without. */
+    /** Warns if a host has secrets for only one protocol, which locks it out of the other. */
     private static void warnOfLockout(Connection connection, JsonNode host) {
         String name = host.path("name").asString("");
         boolean isNqn = name.startsWith("nqn.");

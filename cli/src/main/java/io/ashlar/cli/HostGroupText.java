@@ -4,7 +4,7 @@ import io.ashlar.api.HostSchemas;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What people read about host groups. */
+/** Formats host groups. */
 final class HostGroupText {
     private HostGroupText() {}
 

@@ -6,7 +6,9 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What is not the plain contents of a disk, told by its own contents, whatever its name. */
+/**
+ * The image and container formats that an import recognizes by their contents, not by file name.
+ */
 enum ImageKind {
     QCOW2("a qcow2 image", Way.QEMU, "qcow2", 0, "QFI\u00FB\0\0\0\2", "QFI\u00FB\0\0\0\3"),
     QCOW("a qcow image", Way.QEMU, "qcow", 0, "QFI\u00FB\0\0\0\1"),
@@ -22,7 +24,7 @@ enum ImageKind {
     DMG("a DMG image", Way.QEMU, "dmg", 0),
     GZIP("compressed", Way.FILTER, "gzip -dc", 0, "\u001F\u008B\b", "\u001F\u009D"),
     XZ("compressed", Way.FILTER, "xz -dc", 0, "\u00FD7zXZ\0"),
-    /** It has no magic number: the usual properties, then a size that is unknown or plausible. */
+    /** LZMA has no magic number: match the usual properties, then an unknown or plausible size. */
     LZMA(
             "compressed",
             Way.FILTER,
@@ -30,7 +32,7 @@ enum ImageKind {
             0,
             "]\0\0??" + "\u00FF".repeat(8),
             "]\0\0????????\0\0\0"),
-    /** Also behind a skippable frame, with which pzstd begins. */
+    /** Also matches the skippable frame that pzstd writes first. */
     ZSTD("compressed", Way.FILTER, "zstd -dc", 0, "(\u00B5/\u00FD", "?*M\u0018"),
     BZIP2("compressed", Way.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
     LZ4("compressed", Way.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
@@ -41,15 +43,15 @@ enum ImageKind {
     RAR("a rar archive", Way.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
     OVF("the OVF description of a virtual machine", Way.NONE, "", 0);
 
-    /** How one comes to the disk. */
+    /** How the disk contents are extracted. */
     enum Way {
         /** {@code qemu-img} reads it. */
         QEMU,
-        /** A program writes what is in it to a pipe. */
+        /** A decompressor writes them to a pipe. */
         FILTER,
-        /** A program makes files of what is in it. */
+        /** An archiver extracts files. */
         ARCHIVE,
-        /** It only names the files that hold disks. */
+        /** The file only lists the disk files. */
         NONE
     }
 
@@ -70,10 +72,10 @@ enum ImageKind {
     private final String[] signs;
 
     /**
-     * @param words as in "it is ..."
-     * @param program what {@code qemu-img} calls it, or the command that unpacks it, to be followed
-     *     by the file
-     * @param offset where one of the signs is, a byte for each letter; a question mark is any byte
+     * @param words completes "it is ..."
+     * @param program the {@code qemu-img} format, or the command that unpacks the file
+     * @param offset of the signature
+     * @param signs the signatures, one byte per character; a question mark matches any byte
      */
     ImageKind(String words, Way way, String program, int offset, String... signs) {
         this.words = words;
@@ -84,9 +86,9 @@ enum ImageKind {
     }
 
     /**
-     * Null for plain contents.
+     * Null for raw data.
      *
-     * @param end the last bytes, if they can be known
+     * @param end the last bytes, if available
      */
     static @Nullable ImageKind of(byte[] start, byte[] end) {
         for (ImageKind kind : values()) {
@@ -140,7 +142,7 @@ enum ImageKind {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    /** The text that names the files which a VMDK image consists of: first comments, then this. */
+    /** A VMDK descriptor file starts with comments, followed by a version line. */
     private static boolean isVmdkDescriptor(String text) {
         return text.lines()
                 .map(String::strip)
@@ -150,7 +152,7 @@ enum ImageKind {
                 .isPresent();
     }
 
-    /** By the checksum of the first header, since the oldest kind has no other sign. */
+    /** Verifies the first header's checksum, because V7 tar has no magic number. */
     private static boolean isTar(byte[] start) {
         if (start.length < TAR_BLOCK || start[0] == 0) {
             return false;

@@ -29,21 +29,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One import. The cluster hides what is written until the end; here the stream is checked, and only
- * a good one is finished. What is wrong with a file is wrong for good, so the import is given up;
- * when a pipe or the network breaks, it is left for {@code --resume}.
+ * One import. The cluster hides the data until the end; this class verifies the stream, and
+ * finishes the import only if it is valid. An invalid file cancels the import; a broken pipe or
+ * network leaves it for {@code --resume}.
  */
 final class Import {
     /**
-     * What is asked for.
+     * The import's options.
      *
-     * @param pool of a new volume; null for the default one
-     * @param bytes size of a new volume; null for that of the file
-     * @param encrypted whether the volume is to be an encrypted one; null if a sealed stream makes
-     *     it so
-     * @param isPlain whether plain contents are meant that look like an image or a stream
-     * @param isZeroRest whether a pipe may end early, so that the rest reads as zeros
-     * @param typed the command, for advice
+     * @param pool of a new volume; null for the default
+     * @param bytes size of a new volume; null for the file's size
+     * @param encrypted whether to encrypt the volume; null to follow the stream
+     * @param isPlain whether to treat the input as raw even if it looks like an image or a stream
+     * @param isZeroRest whether a pipe may end early, leaving zeros
+     * @param typed the user's command line, for remedies
      */
     record Wanted(
             String volume,
@@ -56,10 +55,10 @@ final class Import {
             TypedCommand typed) {}
 
     /**
-     * What was done, or would be.
+     * The result of an import or its dry run.
      *
-     * @param answer of the node
-     * @param text the same for people
+     * @param answer the API response
+     * @param text its summary
      */
     record Result(JsonNode answer, String text) {}
 
@@ -85,7 +84,7 @@ final class Import {
             if (!Files.isReadable(file)) {
                 throw new AccessDeniedException(file.toString());
             }
-            // Unlike a channel's, this stream also reads what has a name and is a pipe.
+            // Unlike a channel's stream, this one also reads named pipes.
             try (InputStream in = new FileInputStream(file.toFile())) {
                 return from(in, file.toString(), bytes, file);
             }
@@ -103,7 +102,7 @@ final class Import {
     }
 
     /**
-     * @param bytes how many there are, if that is known
+     * @param bytes the input's size, if known
      * @param file null for standard input
      */
     private Result from(InputStream in, String name, long bytes, @Nullable Path file)
@@ -126,7 +125,7 @@ final class Import {
         String print = file == null ? PlainContents.print(start) : PlainContents.print(start, file);
         PlainContents contents = new PlainContents(name, bytes, print, () -> all);
         if (start.length < PlainContents.START_BYTES) {
-            checkLength(contents, start.length); // before a volume is made
+            checkLength(contents, start.length); // before a volume is created
         }
         return fromRaw(contents);
     }
@@ -142,7 +141,7 @@ final class Import {
         }
         StreamHeader header = reader.header();
         header.key().ifPresent(sealed -> reader.unseal(StreamKeys.open(client, sealed)));
-        // What was encrypted where it came from is so here, too.
+        // A volume that was encrypted at the source is encrypted here too.
         Boolean encrypted = wanted.encrypted();
         if (encrypted == null && header.key().isPresent()) {
             encrypted = true;
@@ -208,8 +207,8 @@ final class Import {
     }
 
     /**
-     * The same for every stream with these contents, so that one which broke off can be sent anew,
-     * and need not be the same file.
+     * Derived from the snapshot ids, so that an interrupted import can resume from a new export of
+     * the same snapshot.
      */
     private static UUID streamId(StreamHeader header) {
         String contents =
@@ -224,7 +223,7 @@ final class Import {
                 name + " is refused, and nothing was changed: " + why.getMessage());
     }
 
-    // ---- plain contents
+    // ---- raw data
 
     private Result fromRaw(PlainContents contents) throws IOException {
         Long bytes =
@@ -280,7 +279,7 @@ final class Import {
                 progress.end());
     }
 
-    /** What nobody can read now, nobody can later: then no volume is left half made. */
+    /** An unreadable source cancels a new import, so that no partial volume remains. */
     private static InputStream open(PlainContents contents, SnapshotSchemas.Import begun)
             throws IOException {
         try {
@@ -293,7 +292,7 @@ final class Import {
         }
     }
 
-    /** The end of a pipe does not tell whether all has come, and a file may be cut meanwhile. */
+    /** Detects truncation: a pipe can end early, and a file can shrink during the import. */
     private void checkLength(PlainContents contents, long came) {
         if (contents.bytes() != PlainContents.UNKNOWN && came < contents.bytes()) {
             throw CliException.failed(
@@ -316,10 +315,11 @@ final class Import {
     }
 
     /**
-     * Writes what comes from a place on.
+     * Writes the input from an offset on.
      *
-     * @return how many bytes have come, with those before
-     * @throws WireFormatException if it is more, or its end tells that it was no plain contents
+     * @return the total bytes read, including those before the offset
+     * @throws WireFormatException if the input is too long, or its end shows that it is not raw
+     *     data
      */
     private long copy(
             InputStream in, VolumeWriter writer, long start, PlainContents contents, long end)
@@ -340,7 +340,7 @@ final class Import {
             long position = came;
             came += piece.length;
             if (position < start) {
-                continue; // it is there
+                continue; // already imported
             }
             int blocks = (piece.length + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;
             if (position + (long) blocks * Sizes.BLOCK_BYTES > end) {
@@ -353,7 +353,7 @@ final class Import {
             if (!data.isZero()) {
                 writer.data(position, data);
             } else if (wanted.resume()) {
-                writer.zeros(position, data.length()); // else it reads as zeros anyway
+                writer.zeros(position, data.length()); // a new volume reads as zeros anyway
             }
         }
     }
@@ -364,7 +364,7 @@ final class Import {
         return Arrays.copyOfRange(both, Math.max(0, both.length - VhdFooter.BYTES), both.length);
     }
 
-    /** What comes by a pipe shows only at its end that it is an image of a certain kind. */
+    /** A fixed VHD from a pipe is only recognizable at its end. */
     private void checkEnd(PlainContents contents, byte[] last) throws WireFormatException {
         if (contents.bytes() == PlainContents.UNKNOWN
                 && !wanted.isPlain()
@@ -378,7 +378,7 @@ final class Import {
 
     // ---- the volume
 
-    /** Whether the cluster would take it; what follows the beginning is not looked at. */
+    /** A dry run: checks the start of the import, not its data. */
     private Result tried(SnapshotSchemas.BeginImport request) {
         JsonNode answer = client.change("POST", path + "?dryRun=true", request);
         String what =
@@ -391,7 +391,10 @@ final class Import {
         return new Result(answer, Caution.would(new Caution.Deed(what, false)));
     }
 
-    /** Hosts get errors from a volume while it is imported to: those who use it have to know. */
+    /**
+     * Asks for confirmation if the volume is mapped, because its hosts get errors during the
+     * import.
+     */
     private void askForHosts() {
         String shown = "/v1/volumes/" + ApiClient.segment(wanted.volume());
         VolumeSchemas.Volume volume = client.get(shown, VolumeSchemas.Volume.class);
@@ -410,7 +413,7 @@ final class Import {
         }
     }
 
-    /** Until the volume is ready; of an increment it is compared with the base first. */
+    /** Repeats the request until the volume is ready; an increment's base is compared first. */
     private SnapshotSchemas.Import begin(SnapshotSchemas.BeginImport first) {
         SnapshotSchemas.BeginImport request = first;
         while (true) {

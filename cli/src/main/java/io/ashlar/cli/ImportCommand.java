@@ -130,7 +130,7 @@ final class ImportCommand implements Runnable {
                             + name
                             + "; 'ashlar volume show' shows imports");
         }
-        // One that was there has the snapshot that the import goes on from.
+        // A volume that existed before the import has its base snapshot.
         boolean isNew = client.get("/v1/snapshots?volume=" + ApiClient.segment(name)).isEmpty();
         String what =
                 "cancel the import into volume %s, which has reached %s of %s%s"

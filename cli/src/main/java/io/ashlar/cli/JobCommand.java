@@ -70,7 +70,7 @@ final class JobCommand {
         connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
     }
 
-    /** Starts a job, and says what began. */
+    /** Starts a job, and prints it. */
     static void start(Connection connection, ClusterSchemas.StartJob request) {
         JsonNode json = connection.client().change("POST", "/v1/jobs", request);
         connection.print(

@@ -69,7 +69,6 @@ public final class Main implements Runnable {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private CommandSpec spec;
 
-    /** What {@code --version} prints. */
     static final class Version implements CommandLine.IVersionProvider {
         @Override
         public String[] getVersion() {
@@ -78,19 +77,18 @@ public final class Main implements Runnable {
     }
 
     public static void main(String[] arguments) {
-        Locale.setDefault(Locale.ROOT); // what is written is read by programs, too
-        // Standard output belongs to what was asked for; libraries have nothing to say there.
-        LogManager.getLogManager().reset(); // some libraries use it
+        Locale.setDefault(Locale.ROOT); // programs parse the output too
+        LogManager.getLogManager().reset(); // keeps library logging off standard output
         int code = commandLine(arguments).execute(arguments);
         System.out.flush();
         System.exit(code);
     }
 
     /**
-     * The command as {@code main} runs it; tests give it their own writers.
+     * Builds the command line as {@code main} runs it; tests set their own writers.
      *
-     * @param words what it is to run; it knows of few other verbs then, which saves time. Without
-     *     any it knows all.
+     * @param words the arguments; only the subcommand that they name is loaded, to start faster.
+     *     Without any, all are loaded.
      */
     static CommandLine commandLine(String... words) {
         CommandLine line = new CommandLine(new Main());

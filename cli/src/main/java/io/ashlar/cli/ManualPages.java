@@ -17,16 +17,15 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * Writes the manual pages while the project is built, one for each verb, from what {@code --help}
- * tells. In roff with the macros of man(7): picocli's own generator writes AsciiDoc, which would
- * take a Ruby interpreter to become a page.
+ * Generates a manual page for each command from its {@code --help}, at build time. It writes roff
+ * with man(7) macros, because picocli's generator writes AsciiDoc, which needs Ruby.
  */
 final class ManualPages {
     private static final String SECTION = "1";
 
     private ManualPages() {}
 
-    /** The directory to write them to, as the build names it. */
+    /** The only argument is the output directory. */
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
         Files.createDirectories(directory);
@@ -35,7 +34,7 @@ final class ManualPages {
         }
     }
 
-    /** Every page by the name of its file. */
+    /** All pages, by file name. */
     static Map<String, String> pages() {
         Map<String, String> pages = new TreeMap<>();
         add(Main.commandLine(), pages);
@@ -147,7 +146,7 @@ final class ManualPages {
         }
     }
 
-    /** As picocli shows them: its variables and the signs of its format are resolved. */
+    /** Resolves variables and format specifiers, as picocli does. */
     private static List<String> lines(String[] raw) {
         return List.of(raw).stream()
                 .flatMap(line -> String.format(Locale.ROOT, line).lines())
@@ -155,7 +154,7 @@ final class ManualPages {
                 .toList();
     }
 
-    /** For roff: nothing that it would obey. */
+    /** Escapes text for roff. */
     private static String text(String plain) {
         String escaped = plain.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
         return escaped.lines()

@@ -199,7 +199,7 @@ final class NodeCommand {
                 return weight;
             }
         } catch (NumberFormatException e) {
-            // told below
+            // reported below
         }
         throw connection.usage(
                 "--weight is a positive whole number or 'auto', not '"

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Requests of transfers that take long: a node that does not answer, or has lost touch, is no
- * reason to end them while another one may, or it may come back. All of them can be repeated. Safe
- * for use by several threads.
+ * A retrying client for long transfers. If a node is unreachable or has no leader, it tries the
+ * others, for up to two minutes. All of its requests are idempotent. Thread-safe.
  */
 final class PatientClient {
     /** Header with the checksum of a piece of data. */
@@ -31,7 +30,7 @@ final class PatientClient {
     private final ApiClient client;
     private final List<URI> nodes;
 
-    /** The one that answered last. */
+    /** The index of the node that replied last. */
     private final AtomicInteger preferred = new AtomicInteger();
 
     PatientClient(ApiClient client) {
@@ -47,7 +46,7 @@ final class PatientClient {
         return Views.of(get(path), type);
     }
 
-    /** A piece of data as it came into the cluster; empty if it reads as zeros. */
+    /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
     Optional<Payload> read(String path) {
         for (int attempt = 1; ; attempt++) {
             HttpResponse<byte[]> response = send("GET", path, null);
@@ -55,7 +54,7 @@ final class PatientClient {
                 return Optional.empty();
             }
             if (response.statusCode() != 200) {
-                ApiClient.body(response); // says why
+                ApiClient.body(response); // throws with the node's message
             }
             byte[] data = response.body();
             String sum = response.headers().firstValue(CHECKSUM).orElse("");
@@ -77,7 +76,7 @@ final class PatientClient {
         return String.format(Locale.ROOT, "%08x", Crc32c.of(data, 0, data.length));
     }
 
-    /** Puts a piece of data there. */
+    /** Writes a piece of data, with its checksum. */
     void write(String path, Payload data) {
         byte[] body = data.toByteArray();
         ApiClient.body(send("PUT", path + "&checksum=" + checksum(body), body));
@@ -107,7 +106,7 @@ final class PatientClient {
             }
             if (System.nanoTime() - begun > PATIENCE.toNanos()) {
                 if (refused != null) {
-                    ApiClient.body(refused); // says why
+                    ApiClient.body(refused); // throws with the node's message
                 }
                 throw CliException.unreachable(
                         "no node answers, the last was " + problem + "; start one, and --resume");

@@ -13,17 +13,17 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * What a disk contains, byte for byte, on its way into a volume.
+ * The raw disk data of an import.
  *
- * @param name for people
- * @param bytes how many there are; {@link #UNKNOWN} if only the end tells
- * @param print tells these contents from others, for who goes on with an import
- * @param opener gives them from the first one on
+ * @param name for messages
+ * @param bytes its size; {@link #UNKNOWN} for a pipe
+ * @param print a fingerprint that identifies it on a resume
+ * @param opener opens it at the first byte
  */
 record PlainContents(String name, long bytes, String print, Opener opener) {
     static final long UNKNOWN = -1;
 
-    /** So much of the beginning tells contents apart. */
+    /** The fingerprint covers this many leading bytes. */
     static final int START_BYTES = 1 << 20;
 
     private static final int KIND_MASK = 0xF000;
@@ -33,7 +33,7 @@ record PlainContents(String name, long bytes, String print, Opener opener) {
         InputStream open() throws IOException;
     }
 
-    /** Of a file or a block device; unknown of whatever else has a name. */
+    /** The size of a file or block device; {@link #UNKNOWN} for anything else. */
     static long bytesOf(Path file) throws IOException {
         BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
         if (seen.isRegularFile()) {
@@ -53,7 +53,7 @@ record PlainContents(String name, long bytes, String print, Opener opener) {
     }
 
     /**
-     * The last bytes of a file or a device, enough to know an image by; none of what has no end.
+     * The last bytes of a file or device, enough for an image footer; none if the size is unknown.
      */
     static byte[] endOf(Path file, long bytes) throws IOException {
         if (bytes <= 0) {
@@ -67,7 +67,9 @@ record PlainContents(String name, long bytes, String print, Opener opener) {
         return Arrays.copyOf(end.array(), end.position());
     }
 
-    /** By the beginning, and of a file by its size and the time of its last change. */
+    /**
+     * A fingerprint of the leading bytes and, for a regular file, its size and modification time.
+     */
     static String print(byte[] start, Path file) throws IOException {
         BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
         return seen.isRegularFile()
@@ -79,7 +81,7 @@ record PlainContents(String name, long bytes, String print, Opener opener) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(start));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK has SHA-256
         }
     }
 }

@@ -11,21 +11,21 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Files with what volumes contain: nobody but their owner can read them. */
+/** Creates files that only their owner can read, for volume data. */
 final class PrivateFile {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private PrivateFile() {}
 
-    /** An empty file, whether there was one or not. */
+    /** Creates an empty file, replacing any existing one. */
     static FileChannel create(Path file) throws IOException {
-        Files.deleteIfExists(file); // it may be open to others
+        Files.deleteIfExists(file); // an existing one may be readable by others
         Set<OpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         return FileChannel.open(file, options, OWNER_ONLY);
     }
 
-    /** Gives a file that is whole its name, once it is on stable storage. */
+    /** Fsyncs a complete file, and renames it to its final name. */
     static void name(Path whole, Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(whole, StandardOpenOption.WRITE)) {
             channel.force(true);

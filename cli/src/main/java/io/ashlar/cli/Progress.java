@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Tells how far a transfer is: on a terminal a bar that moves, elsewhere a line now and then. What
- * is left is judged by the place in the volume. Not for several threads.
+ * Reports a transfer's progress: a bar on a terminal, otherwise a periodic line. The remaining time
+ * is estimated from the position in the volume. Not thread-safe.
  */
 final class Progress {
     private static final int BAR = 30;
@@ -26,8 +26,8 @@ final class Progress {
     private boolean hasBar;
 
     /**
-     * @param start where it begins in the volume, in bytes
-     * @param end the volume's size; 0 if it is not known
+     * @param start the starting offset in bytes
+     * @param end the volume's size; 0 if unknown
      */
     Progress(PrintWriter out, long start, long end) {
         this.out = out;
@@ -38,7 +38,7 @@ final class Progress {
 
     /**
      * @param position in the volume
-     * @param moved bytes that were carried since the last call
+     * @param moved bytes transferred since the last call
      */
     void at(long position, long moved) {
         bytes += moved;
@@ -83,13 +83,13 @@ final class Progress {
                         : seconds + " s";
     }
 
-    /** With a bar as long as there is room for one. */
+    /** Adds a bar if it fits. */
     private String fitted(String line, long position, int width) {
         return fitted(line, end > 0 ? (double) position / end : -1, width);
     }
 
     /**
-     * @param part that is done; negative if that is not known
+     * @param part the completed fraction; negative if unknown
      */
     static String fitted(String line, double part, int width) {
         int length = Math.min(BAR, width - line.length() - "[] ".length());
@@ -100,7 +100,7 @@ final class Progress {
         return "[" + "#".repeat(done) + ".".repeat(length - done) + "] " + line;
     }
 
-    /** Ends the line with the bar, and sums up. */
+    /** Erases the bar, and returns a summary. */
     String end() {
         if (hasBar) {
             out.print("\r\033[K");

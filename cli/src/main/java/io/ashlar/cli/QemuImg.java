@@ -13,16 +13,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** {@code qemu-img}, which knows images of other kinds. */
+/** Runs {@code qemu-img} to read and write image formats. */
 final class QemuImg {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     private QemuImg() {}
 
     /**
-     * @param need what it is for, as in "qcow2 is written by"
-     * @param instead what else can be done
-     * @throws CliException if it is not there
+     * @param need the purpose, as in "qcow2 is written by"
+     * @param instead the alternative to suggest
+     * @throws CliException if it is not installed
      */
     static void check(String need, String instead) {
         try {
@@ -38,10 +38,10 @@ final class QemuImg {
     }
 
     /**
-     * Size of the disk that an image has, in bytes.
+     * The virtual size of an image, in bytes.
      *
-     * @throws CliException if nobody here can read it, or if a part of it lies in other files than
-     *     those of a VMDK image beside it: whoever wrote the image could have named any
+     * @throws CliException if the image is encrypted, or references files other than adjacent VMDK
+     *     extents: its author could have named any file on this machine
      */
     static long diskBytes(Path image, String format) throws IOException {
         List<String> command = new ArrayList<>(List.of("qemu-img", "info", "--output=json"));
@@ -96,7 +96,7 @@ final class QemuImg {
         return told.path("virtual-size").asLong();
     }
 
-    /** A VMDK image is often several files, side by side, which their names tell. */
+    /** Whether a file is an extent of a multi-file VMDK image, judged by its name and directory. */
     private static boolean isExtent(Path image, String format, String other) {
         Path part = Path.of(other);
         String name = String.valueOf(part.getFileName());
@@ -118,7 +118,7 @@ final class QemuImg {
                 + TypedCommand.quote(fresh(image).toString());
     }
 
-    /** A name beside a file for what is made of that; no file has it yet. */
+    /** An unused name next to a file, for its converted form. */
     static Path fresh(Path file) {
         String name = String.valueOf(file.getFileName());
         int dot = name.lastIndexOf('.');
@@ -130,7 +130,7 @@ final class QemuImg {
         return fresh;
     }
 
-    /** Writes the plain contents of a disk to a file that is there. */
+    /** Converts an image to raw data in an existing file. */
     static void toRaw(Path image, String format, Path raw) throws IOException {
         List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
         command.addAll(source(image, format));
@@ -139,8 +139,8 @@ final class QemuImg {
     }
 
     /**
-     * Names an image. Of a VHD the geometry would be taken for its size with some creators, and the
-     * disk cut off there.
+     * The arguments that name an image. For some VHD creators qemu-img would derive the size from
+     * the geometry, and truncate the disk.
      */
     private static List<String> source(Path image, String format) {
         return format.equals("vpc")
@@ -158,12 +158,12 @@ final class QemuImg {
         PrivateFile.name(fresh, file);
     }
 
-    /** With a slash in front, so that it takes no colon for the end of a protocol's name. */
+    /** An absolute path, so that qemu-img does not parse a colon as a protocol prefix. */
     private static String name(Path file) {
         return file.toAbsolutePath().toString();
     }
 
-    /** Gives what it said. */
+    /** Returns the command's output. */
     private static String run(List<String> command) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();

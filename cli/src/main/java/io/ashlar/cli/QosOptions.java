@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/** Limits of a volume or a pool, as options, and what is done with them. */
+/** The QoS options of a volume or pool, and the request that applies them. */
 final class QosOptions {
     @Option(names = "--iops", paramLabel = "N", description = "Commands per second, at least 10.")
     private @Nullable Long iops;
@@ -30,8 +30,8 @@ final class QosOptions {
     private boolean isNone;
 
     /**
-     * @param path of the volume or pool
-     * @param name of it, for people
+     * @param path the API path of the volume or pool
+     * @param name for messages
      */
     void change(Connection connection, String path, String name) {
         boolean isLimit = iops != null || bandwidth != null;

@@ -15,28 +15,28 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The plain contents of a volume, with holes where it reads as zeros. Beside it lies a note of how
- * far it is good, as long as it is not whole, since the contents themselves do not tell.
+ * Writes an export as a sparse raw file. While it is incomplete, a sidecar file records how much of
+ * it is valid.
  */
 final class RawFile implements ExportSink {
-    /** After so much data it is put on stable storage, and noted. */
+    /** The file is fsynced and checkpointed after this much data. */
     private static final long NOTE_BYTES = 256L << 20;
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
     /**
-     * How far a file is good.
+     * The checkpoint in the sidecar file.
      *
      * @param snapshot its name
-     * @param id of its contents
-     * @param wasTaken whether the snapshot was taken for the export, and goes with its end
+     * @param id the snapshot's id
+     * @param wasTaken whether the snapshot was taken for the export, and is deleted after it
      */
     record Note(String snapshot, UUID id, long position, boolean wasTaken) {
         Note at(long now) {
             return new Note(snapshot, id, now, wasTaken);
         }
 
-        /** What was noted beside a file; null if nothing was. */
+        /** Reads a file's checkpoint; null if there is none. */
         static @Nullable Note of(Path file) throws IOException {
             Path note = path(file);
             if (!Files.exists(note)) {
@@ -67,7 +67,7 @@ final class RawFile implements ExportSink {
     }
 
     /**
-     * @param begun how far it is good; at 0 it is made anew
+     * @param begun the checkpoint; at position 0 the file is recreated
      * @param bytes the volume's size
      */
     static RawFile open(Path file, Note begun, long bytes) throws IOException {
@@ -77,7 +77,7 @@ final class RawFile implements ExportSink {
                         : FileChannel.open(file, StandardOpenOption.WRITE);
         RawFile raw = new RawFile(file, begun, channel);
         if (channel.size() < bytes) {
-            channel.write(ByteBuffer.allocate(1), bytes - 1); // a hole up to there
+            channel.write(ByteBuffer.allocate(1), bytes - 1); // extends the file with a hole
         }
         raw.note(begun.position());
         return raw;
@@ -113,7 +113,7 @@ final class RawFile implements ExportSink {
 
     @Override
     public void finish() throws IOException {
-        note(channel.size()); // what follows may be interrupted, too
+        note(channel.size()); // the remaining steps can be interrupted too
     }
 
     @Override

@@ -4,7 +4,7 @@ import io.ashlar.common.Payload;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The plain contents of a volume, zeros and all, for who reads them from a pipe. */
+/** Writes an export as raw data to a pipe, including zeros. */
 final class RawPipe implements ExportSink {
     private static final byte[] ZEROS = new byte[1 << 20];
 
@@ -29,7 +29,7 @@ final class RawPipe implements ExportSink {
 
     @Override
     public void zeros(long offset, long length) {
-        // Whatever comes next, or the end, fills the gap.
+        // The next write, or finish, fills the gap.
     }
 
     private void fill(long end) throws IOException {

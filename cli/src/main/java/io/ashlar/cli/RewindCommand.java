@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
                     + " change."
         })
 final class RewindCommand implements Callable<Integer> {
-    /** By UTC unless it says otherwise. */
+    /** UTC unless the text has an offset. */
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder()
                     .parseCaseInsensitive()

@@ -87,10 +87,10 @@ final class ScheduleCommand {
     }
 
     /**
-     * What a changed schedule does not do or keep any more.
+     * What a change of a schedule drops.
      *
-     * @param volumes of which it takes no more snapshots
-     * @param snapshots how many are deleted when it takes its next one
+     * @param volumes that get no more snapshots
+     * @param snapshots how many are pruned at its next run
      */
     private record Losses(List<String> volumes, int snapshots) {
         static final Losses NONE = new Losses(List.of(), 0);

@@ -9,18 +9,18 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a secret from where other users of the machine do not see it. */
+/** Reads secrets from files or standard input, because other users can see command lines. */
 public final class SecretFile {
-    /** Room for what an editor may add: a mark, blanks, ends of lines, a byte for each letter. */
+    /** Leaves space for what an editor may add: a byte order mark, white space, UTF-16. */
     private static final int FILE_BYTES_MAX = 4096;
 
     private SecretFile() {}
 
     /**
-     * The only line that has anything in it, without blanks around it: a secret has none.
+     * Reads a CHAP secret, without surrounding white space.
      *
      * @param name of a file, or {@code -} for standard input
-     * @throws CliException if it cannot be read or is no secret; its contents are not told
+     * @throws CliException if it is unreadable or invalid; the message never shows its contents
      */
     static String read(String name) {
         String secret = text(name);

@@ -3,9 +3,9 @@ package io.ashlar.cli;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A snapshot as people write it: {@code VOLUME@SNAPSHOT}. */
+/** A snapshot's name on the command line: {@code VOLUME@SNAPSHOT}. */
 record SnapshotName(String volume, String name) {
-    /** Reads what was written; neither name can have an at sign in it. */
+    /** Parses the name; neither part can contain an at sign. */
     static final class Converter implements ITypeConverter<SnapshotName> {
         @Override
         public SnapshotName convert(String text) {
@@ -18,7 +18,7 @@ record SnapshotName(String volume, String name) {
         }
     }
 
-    /** Where the administration interface has it. */
+    /** Its API path. */
     String path() {
         return "/v1/volumes/" + ApiClient.segment(volume) + "/snapshots/" + ApiClient.segment(name);
     }

@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Carries the contents of a snapshot to a sink, in order, with a few pieces on their way. */
+/** Copies a snapshot's data to a sink in order, with several reads in flight. */
 final class SnapshotReader {
     private static final int PIECE_BYTES = Sizes.PAYLOAD_BYTES_MAX;
     private static final int PIECES = 8;
 
-    /** Zeros are told apart from data from here on, in blocks. */
+    /** The shortest run of zero blocks that is passed on as zeros instead of data. */
     private static final int ZEROS_MIN = 16;
 
     private record Piece(long offset, long length, Future<Optional<Payload>> data) {}
@@ -42,8 +42,8 @@ final class SnapshotReader {
     }
 
     /**
-     * @param from another snapshot, of which only the differences are wanted; null for all
-     * @param offset where to begin
+     * @param from the base snapshot of an increment; null for all data
+     * @param offset where to start
      */
     void run(@Nullable String from, long offset) throws IOException {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -101,7 +101,7 @@ final class SnapshotReader {
         progress.at(piece.offset() + piece.length(), data == null ? 0 : piece.length());
     }
 
-    /** Long runs of zeros are given as such. */
+    /** Passes data to the sink, with long runs of zero blocks as zeros. */
     private void give(long offset, Payload data) throws IOException {
         int blocks = data.length() / Sizes.BLOCK_BYTES;
         int given = 0;

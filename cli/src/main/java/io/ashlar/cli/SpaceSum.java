@@ -9,18 +9,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sums up space that nodes tell part by part. */
+/** Sums the pages of a space query. */
 final class SpaceSum {
-    /** So long people wait for a sum that they have not asked for. */
+    /** How long to wait for a sum that the user did not request. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private SpaceSum() {}
 
     /**
-     * The sum in bytes; null if nobody insists on it, and it takes long or cannot be had now.
+     * The sum in bytes; null if it is optional and slow or unavailable.
      *
-     * @param path of the volume or snapshot
-     * @param insists whether to wait for it, however long that takes
+     * @param path the API path of the volume or snapshot
+     * @param insists whether to wait without a timeout
      */
     static @Nullable Long of(ApiClient client, String path, boolean insists) {
         if (insists) {

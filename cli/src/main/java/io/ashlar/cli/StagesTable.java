@@ -5,7 +5,7 @@ import io.ashlar.api.StatisticsSchemas.Stages;
 import java.util.List;
 import java.util.Locale;
 
-/** What the mean read and the mean write of each volume waited for. */
+/** Formats each volume's mean read and write latency by stage. */
 final class StagesTable {
     private StagesTable() {}
 

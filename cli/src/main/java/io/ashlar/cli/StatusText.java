@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes' answers as text for people. */
+/** Formats status, nodes, volumes, pools and hosts. */
 public final class StatusText {
-    /** So many volumes can be seen at a glance. */
+    /** The most volumes that the status lists. */
     private static final int VOLUMES_MAX = 20;
 
     private StatusText() {}
@@ -82,7 +82,7 @@ public final class StatusText {
         return text.toString();
     }
 
-    /** All of them if they are few, else those that want looking after. */
+    /** All volumes if there are few, otherwise only the unhealthy ones. */
     private static String atAGlance(List<VolumeSchemas.Volume> volumes) {
         if (volumes.size() <= VOLUMES_MAX) {
             return volumes(volumes);
@@ -100,7 +100,7 @@ public final class StatusText {
                 + "; 'ashlar volume list' lists them\n";
     }
 
-    /** The file system that has least room, since it is the first that can fill. */
+    /** Shows the file system with the least free space, which fills first. */
     private static String fileSystems(List<NodeSchemas.Node> nodes) {
         NodeSchemas.Node where = null;
         NodeSchemas.Device tightest = null;
@@ -254,7 +254,9 @@ public final class StatusText {
                 + (link.fallbacks() == 0 ? "" : ", fallbacks to tcp: " + link.fallbacks());
     }
 
-    /** What is yet to come to a node or to go from it; nothing if nothing is. */
+    /**
+     * The groups and volumes that still have to move to or from a node; empty if there are none.
+     */
     static String left(NodeSchemas.Node node) {
         StringBuilder text = new StringBuilder();
         int coming = node.planned() + node.leaving() - node.replicas();

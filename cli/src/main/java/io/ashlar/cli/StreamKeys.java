@@ -8,7 +8,9 @@ import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.StreamKey;
 import java.util.Base64;
 
-/** Keys of sealed streams. Nodes make and open them, since they have the cluster's keys. */
+/**
+ * Keys of encrypted streams. Nodes wrap and unwrap them, because only nodes have the cluster keys.
+ */
 final class StreamKeys {
     private StreamKeys() {}
 
@@ -23,7 +25,7 @@ final class StreamKeys {
     }
 
     /**
-     * @throws CliException if no node that is asked has the cluster key; names it
+     * @throws CliException naming the cluster key, if the node lacks it
      */
     static Secret open(ApiClient client, Sealed sealed) {
         var request =

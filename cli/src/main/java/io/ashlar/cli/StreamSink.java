@@ -5,14 +5,14 @@ import io.ashlar.common.stream.StreamWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A stream for {@code ashlar volume import}, on its way to a file or a pipe. */
+/** Writes an export as a stream for {@code ashlar volume import}. */
 final class StreamSink implements ExportSink {
     private final OutputStream out;
     private final StreamWriter writer;
     private final boolean isWhole;
 
     /**
-     * @param isWhole whether it has all of a volume: what it does not name reads as zeros then
+     * @param isWhole whether it is a full stream, in which omitted ranges are zeros
      */
     StreamSink(OutputStream out, StreamWriter writer, boolean isWhole) {
         this.out = out;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Columns for people: a heading, two blanks between columns, no lines. */
+/** A text table: a heading row, two spaces between columns, no borders. */
 final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -21,10 +21,7 @@ final class Table {
         return this;
     }
 
-    /**
-     * As much as fits into a width: columns go by their headings, in this order, and then the ends
-     * of lines.
-     */
+    /** Renders within a width: drops the expendable columns in order, then truncates lines. */
     String render(int width, List<String> expendable) {
         Table narrow = this;
         for (String heading : expendable) {
@@ -39,7 +36,7 @@ final class Table {
         return render().lines().mapToInt(String::length).max().orElse(0);
     }
 
-    /** Without the columns of that heading. */
+    /** A copy without the columns that have this heading. */
     private Table without(String heading) {
         List<String> headings = rows.getFirst();
         Table less = new Table();

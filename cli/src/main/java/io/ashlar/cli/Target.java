@@ -45,7 +45,7 @@ public final class Target {
         return new ApiClient(urls, credentials);
     }
 
-    /** A secure node is asked alone: a development cluster must not answer in its place. */
+    /** A secure node is the only default: a development cluster must not answer in its place. */
     private static String defaultUrls(Optional<NodeFile> node, Optional<Credentials> credentials) {
         Optional<String> local = node.flatMap(NodeFile::findApi);
         return local.isPresent() && credentials.isPresent()

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The terminal that the command runs on, by way of {@code stty}, since Java knows little of it. */
+/** Queries and configures the terminal through {@code stty}, because Java has no API for that. */
 public final class Terminal {
     private static final int COLUMNS_DEFAULT = 80;
     private static final int ROWS_DEFAULT = 24;
@@ -22,13 +22,13 @@ public final class Terminal {
     private long seenNanos;
     private boolean wasSeen;
 
-    /** Whether somebody looks at what is printed. */
+    /** Whether the command runs on a terminal. */
     public static boolean isThere() {
         Console console = System.console();
         return console != null && console.isTerminal();
     }
 
-    /** Its width now; people change it. */
+    /** The current width; the window can be resized. */
     public int columns() {
         look();
         return columns;
@@ -48,13 +48,13 @@ public final class Terminal {
         seenNanos = now;
         String[] size = stty("size").strip().split(" ", -1);
         if (size.length == 2 && size[0].matches("[0-9]{1,5}") && size[1].matches("[0-9]{1,5}")) {
-            // Some say 0 for "unknown".
+            // Some terminals report 0 for "unknown".
             rows = size[0].equals("0") ? ROWS_DEFAULT : Integer.parseInt(size[0]);
             columns = size[1].equals("0") ? COLUMNS_DEFAULT : Integer.parseInt(size[1]);
         }
     }
 
-    /** What it says; empty if it cannot be asked. */
+    /** The output of stty; empty if it fails. */
     private static String stty(String... arguments) {
         List<String> command = new ArrayList<>(List.of("stty"));
         command.addAll(List.of(arguments));
@@ -74,19 +74,19 @@ public final class Terminal {
         }
     }
 
-    /** As much of a line as fits without a break. */
+    /** Truncates a line to the terminal's width. */
     public String cut(String line) {
-        return cut(line, columns() - 1); // at the last column some break already
+        return cut(line, columns() - 1); // some terminals wrap at the last column
     }
 
-    /** As much of each line as has so many letters. */
+    /** Truncates each line to a width. */
     static String cut(String text, int width) {
         return text.lines()
                 .map(line -> line.length() <= width ? line : line.substring(0, Math.max(0, width)))
                 .collect(Collectors.joining("\n", "", text.endsWith("\n") ? "\n" : ""));
     }
 
-    /** Ends the process when {@code q} is typed, without Enter; the terminal is then as before. */
+    /** Exits when {@code q} is pressed, without Enter, and restores the terminal's settings. */
     static void endAtQ(PrintWriter out) {
         String before = stty("-g").strip();
         if (!before.isEmpty()) {
@@ -104,7 +104,7 @@ public final class Terminal {
                 });
     }
 
-    /** Waits for the letter; false if there is nothing more to read. */
+    /** Waits for the key; false at end of input. */
     static boolean isQuit(@Nullable InputStream in) {
         try {
             int letter = 0;
@@ -115,7 +115,7 @@ public final class Terminal {
                 }
             }
         } catch (IOException e) {
-            // There is nobody to type.
+            // Standard input is closed.
         }
         return false;
     }

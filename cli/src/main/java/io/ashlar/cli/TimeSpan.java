@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Lengths of time as people type them: {@code 90s}, {@code 10min}, {@code 1 hour}, {@code 1h30m},
- * {@code 1.5h}.
- */
+/** Parses durations: {@code 90s}, {@code 10min}, {@code 1 hour}, {@code 1h30m}, {@code 1.5h}. */
 final class TimeSpan {
     private static final Pattern PART =
             Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)\\s*([a-z]+)\\s*");
@@ -27,7 +24,7 @@ final class TimeSpan {
         return text.strip().matches("[0-9.]+\\s*M");
     }
 
-    /** Seconds of such a text; nothing if it is none, or no whole number of seconds. */
+    /** The duration in seconds; empty if it is invalid or not a whole number of seconds. */
     static Optional<Long> seconds(String text) {
         String rest = text.strip().toLowerCase(Locale.ROOT);
         if (rest.equals("0")) {
@@ -52,7 +49,7 @@ final class TimeSpan {
                 : Optional.of(sum.longValue());
     }
 
-    /** Seconds since midnight of a time such as {@code 02:00}; nothing if it is none. */
+    /** Seconds since midnight of a time such as {@code 02:00}; empty if it is invalid. */
     static Optional<Long> secondsOfDay(String text) {
         Matcher time = TIME_OF_DAY.matcher(text.strip());
         return time.matches()
@@ -72,7 +69,7 @@ final class TimeSpan {
         };
     }
 
-    /** As {@link #seconds} reads it, in the largest unit that has no rest. */
+    /** The inverse of {@link #seconds}, in the largest unit that divides it. */
     static String format(long seconds) {
         for (String unit : List.of("d", "h", "min")) {
             long length = Objects.requireNonNull(SECONDS.get(unit));

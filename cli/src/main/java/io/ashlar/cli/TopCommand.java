@@ -30,16 +30,16 @@ final class TopCommand implements Callable<Integer> {
     private static final int INTERVAL_MAX = 30;
     private static final double MIB = 1024 * 1024;
 
-    /** Cursor to the first line; the rest of a line, and all below, is erased as it is written. */
+    /** Moves the cursor home; the other sequences erase the rest of a line and of the screen. */
     private static final String HOME = "\u001b[H";
 
     private static final String ERASE_LINE = "\u001b[K";
     private static final String ERASE_BELOW = "\u001b[J";
 
-    /** Lines beside the rows of volumes and nodes. */
+    /** Lines of the display other than the volume and node rows. */
     private static final int LINES_AROUND = 7;
 
-    /** Columns that a narrow terminal lacks, the first ones first. */
+    /** The columns to drop on a narrow terminal, in order. */
     private static final List<String> EXPENDABLE =
             List.of("OTHERS/S", "P50", "OWNER", "QUEUE", "MIB/S");
 
@@ -87,7 +87,7 @@ final class TopCommand implements Callable<Integer> {
             if (isLive) {
                 var activity = Views.of(json, StatisticsSchemas.Activity.class);
                 int fit = terminal.rows() - LINES_AROUND - activity.nodes().size();
-                int width = terminal.columns() - 1; // at the last column some break already
+                int width = terminal.columns() - 1; // some terminals wrap at the last column
                 String text = text(activity, Math.clamp(fit, 1, rows), isByStage, width);
                 out.print(HOME + text.replace("\n", ERASE_LINE + "\n") + ERASE_BELOW);
                 out.flush();

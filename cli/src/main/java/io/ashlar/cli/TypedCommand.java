@@ -4,18 +4,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The command line as it was typed, to print it again with another file: whoever copies it has all
- * the options that were meant.
+ * The user's command line, so that a remedy can repeat it with another file and the same options.
  *
- * @param words after {@code ashlar}
- * @param file the word among them that names the file
+ * @param words the arguments after {@code ashlar}
+ * @param file the argument that names the file
  */
 record TypedCommand(List<String> words, String file) {
     TypedCommand {
         words = List.copyOf(words);
     }
 
-    /** The same with another file. */
+    /** The command line with another file. */
     String with(String other) {
         return "ashlar "
                 + words.stream()
@@ -27,7 +26,7 @@ record TypedCommand(List<String> words, String file) {
         return words.stream().anyMatch(word -> word.startsWith("--size") || word.startsWith("-s"));
     }
 
-    /** As a shell takes it for one word. */
+    /** Quotes a word for the shell. */
     static String quote(String word) {
         return word.matches("[A-Za-z0-9_./:@%+=,-]+")
                 ? word

@@ -6,18 +6,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a VHD image ends with (Virtual Hard Disk Image Format Specification, "Hard Disk Footer
- * Format"). A fixed one has nothing else: the plain contents of the disk, and this.
+ * The footer of a VHD image (Virtual Hard Disk Image Format Specification, "Hard Disk Footer
+ * Format"). A fixed VHD is the raw disk followed by it.
  *
- * @param type fixed, dynamic or differencing, as below
- * @param bytes size of the disk. Some creators give a geometry of less, some round it up; this is
- *     what the image has
+ * @param type fixed, dynamic or differencing
+ * @param bytes the disk's size; the geometry may give less or more, depending on the creator
  */
 record VhdFooter(int type, long bytes) {
     static final int FIXED = 2;
     static final int DIFFERENCING = 4;
 
-    /** Virtual PC before 2004 left out the last one. */
+    /** Virtual PC before 2004 wrote only 511 bytes. */
     static final int BYTES = 512;
 
     private static final byte[] COOKIE = "conectix".getBytes(StandardCharsets.US_ASCII);
@@ -26,7 +25,7 @@ record VhdFooter(int type, long bytes) {
     private static final int CHECKSUM = 64;
     private static final int CHECKSUM_END = CHECKSUM + Integer.BYTES;
 
-    /** The one that a file ends with; null if there is none. */
+    /** Parses the footer at the end of a file; null if there is none. */
     static @Nullable VhdFooter atEndOf(byte[] end) {
         for (int bytes : new int[] {BYTES, BYTES - 1}) {
             if (end.length >= bytes) {
@@ -39,7 +38,7 @@ record VhdFooter(int type, long bytes) {
         return null;
     }
 
-    /** The one that these bytes begin with; null if there is none. */
+    /** Parses a footer at the start of these bytes; null if there is none. */
     static @Nullable VhdFooter of(byte[] bytes) {
         if (bytes.length < BYTES - 1
                 || !Arrays.equals(bytes, 0, COOKIE.length, COOKIE, 0, COOKIE.length)) {

@@ -89,7 +89,7 @@ final class VolumeCommand {
         connection.print(made, () -> "volume " + name + " created" + seenBy(made));
     }
 
-    /** What a host needs to know of a new volume. */
+    /** The LUN of a new volume, or how to map it. */
     private static String seenBy(JsonNode made) {
         Integer lun = Views.of(made, VolumeSchemas.Volume.class).anyHostLun();
         return lun == null
@@ -316,7 +316,7 @@ final class VolumeCommand {
                 _ -> "volume " + name + " deleted\n");
     }
 
-    /** Who loses it. */
+    /** Names the hosts that lose the volume. */
     private static String seenBy(Connection connection, String name) {
         JsonNode json = connection.client().get(PATH + ApiClient.segment(name));
         return VolumeText.seenBy(Views.of(json, VolumeSchemas.Volume.class));
@@ -626,9 +626,9 @@ final class VolumeCommand {
     }
 
     /**
-     * Who is to see a volume, or not any more.
+     * The host or hosts of a mapping.
      *
-     * @param root path of what they belong to; empty for every host
+     * @param root the API path of their collection; empty for every host
      * @param name of the host or group
      */
     private record Viewer(String root, String name, String words, boolean areMany) {

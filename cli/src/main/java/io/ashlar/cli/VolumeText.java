@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What people read about labels, snapshots and the trash. */
+/** Formats labels, snapshots, schedules and the trash. */
 final class VolumeText {
-    /** Hosts and groups in a question. */
+    /** The most hosts and groups that a prompt names. */
     private static final int NAMED_MAX = 8;
 
     private VolumeText() {}
@@ -29,7 +29,7 @@ final class VolumeText {
                         .collect(Collectors.joining(" "));
     }
 
-    /** As in "delete volume db, which host a sees"; nothing if nobody does. */
+    /** The clause "; it is mapped to ..."; empty if the volume is not mapped. */
     static String seenBy(VolumeSchemas.Volume volume) {
         TreeSet<String> who = new TreeSet<>();
         if (volume.anyHostLun() != null) {

@@ -11,14 +11,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Writes what is imported, with a few pieces on their way, and notes in the cluster how far all of
- * it has come. What was written before an interruption is left out. Not for several threads.
+ * Writes imported data with several requests in flight, and records its progress in the cluster. It
+ * skips what was written before an interruption. Not thread-safe.
  */
 final class VolumeWriter implements AutoCloseable {
     private static final int PIECES = 8;
     private static final Duration NOTE = Duration.ofSeconds(5);
 
-    /** Zeros of one request. */
+    /** Maximum bytes to zero per request. */
     private static final long ZEROS_MAX = 1L << 30;
 
     private record Piece(long end, long bytes, Future<?> written) {}
@@ -31,7 +31,7 @@ final class VolumeWriter implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Deque<Piece> ahead = new ArrayDeque<>();
 
-    /** The first piece is noted at once: a short import is seen to be at work, too. */
+    /** Progress is recorded after the first piece, so that short imports show it too. */
     private long notedNanos = System.nanoTime() - NOTE.toNanos();
 
     VolumeWriter(
@@ -101,7 +101,7 @@ final class VolumeWriter implements AutoCloseable {
         }
     }
 
-    /** Returns when all is on stable storage. */
+    /** Returns when all data is on stable storage. */
     void finish() {
         while (!ahead.isEmpty()) {
             take();

@@ -4,7 +4,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
-/** For {@code -o yaml}: what the node answered, as one document. */
+/** Formats a response as one YAML document, for {@code -o yaml}. */
 final class Yaml {
     private static final YAMLMapper MAPPER =
             YAMLMapper.builder()

@@ -1,4 +1,7 @@
-/** The {@code ashlar} command: administration over the nodes' HTTP interface. */
+/**
+ * The {@code ashlar} command's entry point, help and manual pages. Its subpackages hold the
+ * commands, which call the nodes' admin API.
+ */
 @NullMarked
 package io.ashlar.cli;
 

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The daemon's process. It runs until SIGTERM or SIGINT, and then stops in order.
+ * The daemon's entry point. It runs until SIGTERM or SIGINT, then shuts down gracefully.
  *
- * <p>Exit codes: 0 and 143 after an orderly stop, {@value OperatorException#EXIT_START} if it could
- * not start or go on, {@value OperatorException#EXIT_CONFIGURATION} if the configuration is wrong,
- * 70 if it halted since going on could have damaged data.
+ * <p>Exit codes: 0 and 143 after a graceful shutdown, {@value OperatorException#EXIT_START} if it
+ * could not start or continue, {@value OperatorException#EXIT_CONFIGURATION} for an invalid
+ * configuration, 70 if it halted to avoid corrupting data.
  */
 public final class Main {
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
@@ -27,7 +27,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        Locale.setDefault(Locale.ROOT); // also what libraries write into files and names
+        Locale.setDefault(Locale.ROOT); // also affects files and names that libraries write
         Logging.silence();
         Umask.restrictToOwner();
         Check.haltOnViolation();
@@ -88,7 +88,7 @@ public final class Main {
         }
     }
 
-    /** One line for the operator, on standard error and in the log; then the process ends. */
+    /** Prints one line to standard error and the log, and exits. */
     private static void exit(OperatorException e) {
         LOG.error("{}", e.getMessage());
         LOG.debug("caused by", e);

@@ -3,14 +3,14 @@ package io.ashlar.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that only an operator can put right. The message is one line for people: what is wrong,
- * where, and what to do. It is printed without a stack trace; nothing was damaged by trying.
+ * An error that only an operator can fix. The message is one line: what is wrong, where, and what
+ * to do. It is printed without a stack trace; no data was changed.
  */
 public final class OperatorException extends RuntimeException {
-    /** Exit code of a process that could not start because of its surroundings. */
+    /** Exit code if the environment prevents the start. */
     public static final int EXIT_START = 1;
 
-    /** Exit code of a process whose configuration is wrong. */
+    /** Exit code for an invalid configuration. */
     public static final int EXIT_CONFIGURATION = 2;
 
     private final int exitCode;
@@ -20,12 +20,11 @@ public final class OperatorException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** The configuration is wrong. */
     public static OperatorException configuration(String message) {
         return new OperatorException(EXIT_CONFIGURATION, message, null);
     }
 
-    /** The surroundings do not let the node start: port, disk, data of another cluster. */
+    /** The environment prevents the start: a port, a disk, or another cluster's data. */
     public static OperatorException start(String message) {
         return new OperatorException(EXIT_START, message, null);
     }

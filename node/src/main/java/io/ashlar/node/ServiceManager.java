@@ -5,15 +5,15 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells systemd about the node, if it runs as a unit of {@code Type=notify}. */
+/** Notifies systemd, if the node runs as a unit of {@code Type=notify}. */
 final class ServiceManager {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
 
     private ServiceManager() {}
 
     /**
-     * The devices are open and all ports listen. That does not wait for a majority, since the first
-     * node of a cluster has none.
+     * Reports that the devices are open and all ports listen. It does not wait for a quorum,
+     * because the first node of a cluster has none.
      */
     static void notifyReady() throws InterruptedException {
         if (System.getenv("NOTIFY_SOCKET") == null) {

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A development cluster: its directory, its nodes, and what is done with them. */
+/** A development cluster: its directory and its node processes. */
 final class DevCluster {
     static final String VOLUME = "demo";
     static final int LUN = 1;
 
-    /** Made when all was healthy for the first time. */
+    /** A marker file, created when the cluster is first healthy. */
     private static final String FOUNDED = "founded";
 
-    /** A node that is asked to end needs this long at most; then it is killed. */
+    /** Time for a graceful shutdown, after which a node is killed. */
     private static final int STOP_SECONDS = 30;
 
     /** The cluster keys, in the directory. */
@@ -47,12 +47,12 @@ final class DevCluster {
         }
     }
 
-    /** The cluster that was made in a directory. */
+    /** Opens the cluster in a directory. */
     static DevCluster existing(Path directory) {
         return new DevCluster(directory, DevSettings.read(directory));
     }
 
-    /** The cluster of a directory, made now if there is none. */
+    /** Opens the cluster in a directory, creating it if there is none. */
     static DevCluster make(
             Path directory,
             int nodes,
@@ -70,7 +70,7 @@ final class DevCluster {
                     && settings.deviceSize().equals(deviceSize)) {
                 return new DevCluster(directory, settings);
             }
-            // One of which no node was ever started may still become another.
+            // A cluster that was never started can still be redefined.
             if (Files.exists(directory.resolve("node1"))) {
                 throw CliException.failed(
                         directory
@@ -117,7 +117,7 @@ final class DevCluster {
         return settings;
     }
 
-    /** Those that were not removed. */
+    /** The nodes that have not been removed. */
     List<DevNode> nodes() {
         return nodes.stream().filter(node -> !node.isRemoved()).toList();
     }
@@ -180,19 +180,19 @@ final class DevCluster {
         node.start(heap, jvmOptions);
     }
 
-    /** Makes room for one more node, which follows without a vote; the others are not touched. */
+    /** Adds one non-voting node to the settings; the running nodes are not affected. */
     static DevCluster withOneMore(Path directory) throws IOException {
         DevSettings settings = DevSettings.read(directory).withOneMore();
         settings.write(directory);
         return new DevCluster(directory, settings);
     }
 
-    /** Whether an earlier start has founded it, and made its volume. */
+    /** Whether an earlier start has bootstrapped it and created its volume. */
     boolean isFounded() {
         return Files.exists(directory.resolve(FOUNDED));
     }
 
-    /** Notes that the cluster is founded, for later starts. */
+    /** Records the bootstrap for later starts. */
     void noteFounded() throws IOException {
         Path marker = directory.resolve(FOUNDED);
         if (!Files.exists(marker)) {
@@ -200,13 +200,13 @@ final class DevCluster {
         }
     }
 
-    /** Ends all nodes, all at the same time, cleanly where they can. */
+    /** Stops all nodes at once, gracefully if possible. */
     void stop() {
         for (DevNode node : nodes) {
-            node.signal("CONT"); // one that is paused could not end
+            node.signal("CONT"); // a paused node could not exit
         }
         if (settings.added() > 0) {
-            status(); // the last chance to note who was removed
+            status(); // the last chance to record removed nodes
         }
         for (DevNode node : nodes) {
             node.signal("TERM");
@@ -219,12 +219,12 @@ final class DevCluster {
         }
     }
 
-    /** The state as the first node that answers tells it; null if none of this cluster does. */
+    /** The status from the first node that replies; null if no node of this cluster does. */
     ClusterSchemas.@Nullable Status status() {
         try {
             ClusterSchemas.Status status = client().get("/v1/status", ClusterSchemas.Status.class);
             if (!status.cluster().equals(settings.cluster())) {
-                return null; // another one has its addresses
+                return null; // another cluster uses its addresses
             }
             if (status.inTouch()) {
                 nodes().forEach(node -> node.noteKnown(find(status, node) != null, status.index()));
@@ -242,7 +242,7 @@ final class DevCluster {
                 .orElse(null);
     }
 
-    /** What a node of any cluster says at the address of this one; null if none is there. */
+    /** The local status of whichever node listens at this node's address; null if none does. */
     private NodeSchemas.@Nullable Local whoAnswersFor(DevNode node) {
         String address = settings.at(node.number(), DevSettings.API_PORT);
         try {
@@ -253,10 +253,10 @@ final class DevCluster {
     }
 
     /**
-     * Waits until a node that was started answers.
+     * Waits until a started node replies.
      *
-     * @param isNew whether the cluster must know it, too, which takes a leader
-     * @throws CliException if it ends instead, with its last words
+     * @param isNew whether it must also be registered, which needs a leader
+     * @throws CliException with the end of its log, if it exits
      */
     void awaitUp(DevNode node, boolean isNew, int seconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -305,7 +305,7 @@ final class DevCluster {
     /**
      * Waits until every node is up and everything is healthy.
      *
-     * @throws CliException naming the node that failed, with its last words
+     * @throws CliException with the end of the failed node's log
      */
     ClusterSchemas.Status awaitHealthy(int seconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -377,7 +377,7 @@ final class DevCluster {
                         new VolumeSchemas.PoolSettings(compression));
     }
 
-    /** Makes the volume {@code demo}, unless it is there. */
+    /** Creates the volume {@code demo} if it is missing. */
     void makeVolume(String size) {
         ApiClient client = client();
         VolumeSchemas.Volume[] volumes = client.get("/v1/volumes", VolumeSchemas.Volume[].class);
@@ -393,7 +393,7 @@ final class DevCluster {
                         VOLUME, size, null, null, null, null, true, LUN, null, null));
     }
 
-    /** Lines to copy and paste. */
+    /** Prints the addresses and example commands. */
     void printWelcome(PrintWriter out, ClusterSchemas.Status status) {
         String target = status.target();
         String first = settings.at(1, DevSettings.ISCSI_PORT);

@@ -38,7 +38,7 @@ public final class DevCommand implements Runnable {
     private static final int STATUS_SECONDS = 1;
     private static final int LOAD_SECONDS_MAX = 3600;
 
-    /** The reserve of a development cluster's device, and as much again. */
+    /** Twice the reserve of a development cluster's device. */
     private static final long DEVICE_BYTES_MIN = 512L << 20;
 
     @Spec
@@ -174,7 +174,7 @@ public final class DevCommand implements Runnable {
             cluster.start(heap, jvmOptions);
             cluster.awaitHealthy(timeoutSeconds);
             if (!cluster.isFounded()) {
-                if (!compression.equals(UNCOMPRESSED)) { // which it is by itself
+                if (!compression.equals(UNCOMPRESSED)) { // the default
                     cluster.compress(compression);
                 }
                 cluster.makeVolume(volumeSize); // later starts leave volumes to the operator
@@ -238,9 +238,8 @@ public final class DevCommand implements Runnable {
     }
 
     /**
-     * Loopback, or a documentation network (RFC 5737) that is routed nowhere: a network namespace
-     * has it, so that a virtual machine can reach every portal. 192.0.2.0/24 is left out, it is in
-     * use here and there.
+     * Loopback, or a documentation network (RFC 5737) for a network namespace, in which a virtual
+     * machine can reach every portal. 192.0.2.0/24 is excluded, because some real networks use it.
      */
     private static boolean isAddressForDevelopment(String address) {
         if (address.indexOf(':') >= 0 || address.endsWith(".0")) {
@@ -260,7 +259,7 @@ public final class DevCommand implements Runnable {
         return new ParameterException(spec.commandLine(), message);
     }
 
-    /** However this command ends, its nodes end with it. */
+    /** Stops the nodes when this process exits. */
     private static void stopAtExit(Path directory, PrintWriter out) {
         Thread hook =
                 new Thread(() -> {

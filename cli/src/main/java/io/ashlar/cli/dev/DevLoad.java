@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What a host gets from a development cluster: several kinds of load, one after the other. */
+/** {@code ashlar dev load}: runs a series of workloads against a development cluster over iSCSI. */
 final class DevLoad {
     private static final String VOLUMES = "/v1/volumes";
 
@@ -26,10 +26,10 @@ final class DevLoad {
     private final ApiClient client;
     private final PrintWriter out;
 
-    /** Its own, so that it writes over nobody's data. */
+    /** A temporary volume, so that no user data is overwritten. */
     private final String volume = "dev-load-" + ProcessHandle.current().pid();
 
-    /** This process ends, and the volume with it. */
+    /** Set when the process exits and deletes the volume. */
     private volatile boolean isOver;
 
     DevLoad(DevCluster cluster, PrintWriter out) {
@@ -39,10 +39,10 @@ final class DevLoad {
     }
 
     /**
-     * Makes a volume and uses it. The volume goes when this process ends, however that comes.
+     * Creates the volume and runs the workloads. A shutdown hook deletes the volume.
      *
-     * @param wanted the node that is to own the volume; null if the cluster may choose
-     * @param seconds for each kind of load
+     * @param wanted the node that is to own the volume; null for any
+     * @param seconds per workload
      */
     void run(@Nullable DevNode wanted, int seconds) {
         VolumeSchemas.Volume made = make();
@@ -56,7 +56,7 @@ final class DevLoad {
             run(host, new Initiator.Load(true, SMALL, 1, false, made.bytes()), nanos);
             run(host, new Initiator.Load(true, SMALL, 32, false, made.bytes()), nanos);
             int pieces = run(host, new Initiator.Load(true, LARGE, 8, true, made.bytes()), nanos);
-            // What was never written is read without a disk.
+            // Read only what was written: unallocated blocks need no disk I/O.
             long written = Math.min((long) pieces * LARGE, made.bytes());
             run(host, new Initiator.Load(false, SMALL, 1, false, written), nanos);
             run(host, new Initiator.Load(false, SMALL, 32, false, written), nanos);
@@ -106,7 +106,7 @@ final class DevLoad {
                 made.logicalBlockBytes());
     }
 
-    /** Prints how it went; how many commands there were. */
+    /** Runs one workload and prints its figures; returns the number of commands. */
     private int run(Initiator host, Initiator.Load load, long nanos) throws IOException {
         long began = System.nanoTime();
         long[] took = host.run(load, nanos);

@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 /**
  * One node of a development cluster: its directory and its process.
  *
- * <p>A process is known by its id and the time at which the kernel started it, both kept in a file;
- * a signal is sent only when both still match, so that no other process is ever hit.
+ * <p>The pid file has the process id and its start time. A signal is sent only if both match, so a
+ * reused id is never signalled.
  */
 final class DevNode {
     private static final int CONSOLE_LINES = 15;
     private static final int CONSOLE_BYTES_MAX = 16 << 10;
 
-    /** Fields of /proc/PID/stat after the command's name: state is the first, start time this. */
+    /** Field indexes in /proc/PID/stat after the command name; the state is field 0. */
     private static final int THREADS_AFTER_NAME = 17;
 
     private static final int START_TIME_AFTER_NAME = 19;
@@ -61,7 +61,7 @@ final class DevNode {
         return directory.resolve("pid");
     }
 
-    /** Once the cluster has known it; then it can be missed there. */
+    /** A marker file: the node was registered, so its absence from the cluster means removal. */
     private Path joined() {
         return directory.resolve("joined");
     }
@@ -70,13 +70,13 @@ final class DevNode {
         return directory.resolve("removed");
     }
 
-    /** Whether it was removed from the cluster, which refuses it from then on. */
+    /** Whether it was removed from the cluster, which then rejects it. */
     boolean isRemoved() {
         return Files.exists(removed());
     }
 
     /**
-     * Notes whether the cluster knows it. A view from before it joined does not count: a node that
+     * Records whether it is registered. A view from before it joined does not count: a node that
      * has just started shows such views while it replays its log.
      *
      * @param index the view's log index
@@ -105,10 +105,10 @@ final class DevNode {
     }
 
     /**
-     * Makes directories and configuration; what is there already stays, but the configuration.
+     * Creates missing directories, and rewrites the configuration.
      *
-     * @param bootstrap whether the cluster may still be founded. Once it is, a node whose directory
-     *     is empty has lost its vote and must not vote again
+     * @param bootstrap whether the cluster may still be bootstrapped. Afterwards, a node with an
+     *     empty directory has lost its Raft state and must not vote again
      */
     void prepare(boolean bootstrap) throws IOException {
         Files.createDirectories(directory.resolve("metadata"));
@@ -122,7 +122,7 @@ final class DevNode {
                 directory.resolve("node.yaml"), configuration(bootstrap) + transport + security);
     }
 
-    /** Its data directories, one for each device: those that it was given last. */
+    /** Its current data directories, one per device. */
     private List<Path> dataDirectories() {
         return IntStream.rangeClosed(1, settings.devices()).mapToObj(this::newest).toList();
     }
@@ -141,9 +141,8 @@ final class DevNode {
     }
 
     /**
-     * Removes all that is on its devices, as if the disks were lost, and gives it other
-     * directories: in those that are empty a node would miss its disks. What it knows as a voter
-     * stays.
+     * Deletes the contents of its devices, as if the disks were lost, and assigns new directories,
+     * because a node treats an emptied one as an unmounted disk. Its Raft state is kept.
      */
     void wipe() throws IOException {
         for (int device = 1; device <= settings.devices(); device++) {
@@ -166,7 +165,7 @@ final class DevNode {
         }
     }
 
-    /** The files that tell a node that a directory is a new disk in place of this one. */
+    /** The marker files that confirm a directory as the replacement of this one. */
     private static List<String> replacementMarkers(Path lost) throws IOException {
         Path identity = lost.resolve("ashlar-device");
         if (Files.exists(identity)) {
@@ -235,7 +234,7 @@ final class DevNode {
                         size);
     }
 
-    /** Lines of the configuration; none if another program has one of the ports. */
+    /** The NVMe lines of the configuration; none if one of the ports is in use. */
     private String nvmeAddresses() {
         for (int port : new int[] {DevSettings.NVME_PORT, DevSettings.NVME_DISCOVERY_PORT}) {
             if (process().isEmpty() && isTaken(port + settings.portOffset())) {
@@ -271,11 +270,11 @@ final class DevNode {
     }
 
     /**
-     * Starts the process, in a session of its own so that Ctrl-C in a terminal does not reach it:
-     * the command ends its nodes itself, in order.
+     * Starts the process in its own session, so that Ctrl-C does not reach it and the command can
+     * stop the nodes gracefully.
      *
      * @param heap such as 768m
-     * @param jvmOptions more options for its JVM
+     * @param jvmOptions additional JVM options
      */
     void start(String heap, List<String> jvmOptions) throws IOException {
         if (process().isPresent()) {
@@ -291,7 +290,7 @@ final class DevNode {
 
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.directory(directory.toFile());
-        builder.environment().put("LC_ALL", "C.UTF-8"); // else names of files may be unreadable
+        builder.environment().put("LC_ALL", "C.UTF-8"); // otherwise non-ASCII file names fail
         builder.redirectInput(new File("/dev/null"));
         builder.redirectErrorStream(true);
         builder.redirectOutput(console().toFile());
@@ -300,7 +299,7 @@ final class DevNode {
         Files.writeString(pidFile(), process.pid() + " " + startTime + "\n");
     }
 
-    /** Java's cache of what a node loads and runs at its start, if {@code bin/ashlar} made one. */
+    /** The node's AOT cache, if {@code bin/ashlar} created one. */
     private static Optional<Path> startCache() throws IOException {
         String name = System.getProperty("ashlar.nodeCache", "");
         Path cache = Path.of(name).toAbsolutePath();
@@ -309,7 +308,7 @@ final class DevNode {
                 : Optional.empty();
     }
 
-    /** The id of its process, if that runs. */
+    /** Its process id, if it is running. */
     Optional<Long> process() {
         try {
             String[] parts = Files.readString(pidFile()).trim().split(" ", -1);
@@ -326,7 +325,7 @@ final class DevNode {
         }
     }
 
-    /** When the kernel started a process, in its own ticks; empty if that has ended. */
+    /** A process's start time in clock ticks; empty if it has exited. */
     private static Optional<Long> startTime(long pid) {
         try {
             return startTime(
@@ -338,8 +337,8 @@ final class DevNode {
     }
 
     /**
-     * The same from the line that the kernel has of a process. One that was killed is a zombie with
-     * threads until it has given its memory and files back.
+     * Parses a /proc/PID/stat line. A killed process counts as running while it is a zombie with
+     * threads, because it still holds its memory and files.
      */
     static Optional<Long> startTime(String stat) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
@@ -384,7 +383,7 @@ final class DevNode {
         }
     }
 
-    /** Waits until it has ended. */
+    /** Waits for the process to exit; false on a timeout. */
     boolean awaitEnd(int seconds) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (process().isPresent()) {
@@ -405,7 +404,7 @@ final class DevNode {
         }
     }
 
-    /** The last lines that it wrote, for an error message. */
+    /** The end of its console log, for an error message. */
     String lastWords() {
         try (RandomAccessFile file = new RandomAccessFile(console().toFile(), "r")) {
             int length = (int) Math.min(file.length(), CONSOLE_BYTES_MAX);

@@ -12,17 +12,16 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a development cluster was made with; kept in its directory, so that a restart finds the same
- * cluster again.
+ * A development cluster's settings, stored in its directory for restarts.
  *
  * @param version of this format
- * @param cluster its identity
- * @param nodes 1, 3 or 5: those that it was made with, which vote
- * @param added nodes that came later, numbered after them
- * @param address of the first node; the others have the following ones
+ * @param cluster its id
+ * @param nodes the 1, 3 or 5 initial nodes, which vote
+ * @param added the number of nodes added later
+ * @param address of the first node; the others have consecutive ones
  * @param portOffset added to every standard port
- * @param devices of each node
- * @param deviceSize most that a device may take, or empty for no limit
+ * @param devices per node
+ * @param deviceSize maximum size of a device; empty for no limit
  */
 record DevSettings(
         int version,
@@ -48,7 +47,7 @@ record DevSettings(
     private static final JsonMapper MAPPER =
             JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-    /** Whether a cluster was made in the directory. */
+    /** Whether the directory has a cluster. */
     static boolean exist(Path directory) {
         return Files.exists(directory.resolve(FILE));
     }
@@ -80,7 +79,7 @@ record DevSettings(
 
     void write(Path directory) throws IOException {
         Path temporary = directory.resolve(FILE + ".new");
-        // Without DSYNC the file may be there and empty after a power cut.
+        // Without DSYNC the file could be empty after a power failure.
         Files.write(
                 temporary,
                 MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(this),
@@ -91,7 +90,7 @@ record DevSettings(
         Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** How many nodes there are, with and without a vote. */
+    /** The number of nodes, voting or not. */
     int total() {
         return nodes + added;
     }
@@ -112,7 +111,7 @@ record DevSettings(
         return addressOf(node) + ":" + (port + portOffset);
     }
 
-    /** Every node's interface, for the client. */
+    /** The API URLs of all nodes. */
     String apiUrls() {
         StringBuilder urls = new StringBuilder();
         for (int node = 1; node <= total(); node++) {

@@ -17,26 +17,25 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A small iSCSI initiator (RFC 7143): one session of one connection, without secret and digests,
- * that reads or writes with so many commands under way. It asks for what a host's kernel asks for.
- * Not thread-safe.
+ * A minimal iSCSI initiator (RFC 7143) for load generation: one session with one connection, no
+ * CHAP and no digests. It negotiates the same parameters as a kernel initiator. Not thread-safe.
  */
 final class Initiator implements AutoCloseable {
     /**
-     * What is asked for, again and again.
+     * A workload.
      *
-     * @param isWrite or read
-     * @param bytes of one command
-     * @param depth how many commands are under way
-     * @param inOrder one after the other, from the beginning; else anywhere
-     * @param span of the volume's bytes, those that are used
+     * @param isWrite writes or reads
+     * @param bytes per command
+     * @param depth the queue depth
+     * @param inOrder sequential from offset 0, or random
+     * @param span how many of the volume's bytes are used
      */
     record Load(boolean isWrite, int bytes, int depth, boolean inOrder, long span) {}
 
     private static final String NAME = "iqn.2026-11.io.ashlar:dev-load";
     private static final int TIMEOUT_MILLIS = 30_000;
 
-    /** Of the random type; two more bytes tell one process from another. */
+    /** An ISID of the random type; two more bytes distinguish processes. */
     private static final int ISID = 0x8041_5348;
 
     private static final int BHS_BYTES = 48;
@@ -153,7 +152,7 @@ final class Initiator implements AutoCloseable {
         return answer == null ? otherwise : Integer.decode(answer);
     }
 
-    /** One stage of the login; what the target answered. */
+    /** Runs one login stage, and returns the target's keys. */
     private Map<String, String> logIn(int stage, int next, Map<String, String> keys)
             throws IOException {
         StringBuilder text = new StringBuilder();
@@ -187,9 +186,9 @@ final class Initiator implements AutoCloseable {
     }
 
     /**
-     * Reads or writes for a while.
+     * Runs a workload for the given time.
      *
-     * @return how long each command took, in nanoseconds, in the order in which they ended
+     * @return each command's latency in nanoseconds, in completion order
      */
     long[] run(Load load, long nanos) throws IOException {
         Task[] tasks = new Task[load.depth];
@@ -234,7 +233,7 @@ final class Initiator implements AutoCloseable {
         send(payload, 0, load.isWrite ? Math.min(load.bytes, immediateBytes) : 0);
     }
 
-    /** Reads one PDU and does what it asks for; the tag of the command that it ends, or none. */
+    /** Handles one PDU; returns the tag of the command that it completes, or NONE. */
     private int answer(Task[] tasks) throws IOException {
         receive();
         int tag = header.getInt(16);
@@ -267,7 +266,7 @@ final class Initiator implements AutoCloseable {
         }
     }
 
-    /** A command that was too early, or came first after a change, is sent again. */
+    /** Retries a command that got BUSY, TASK SET FULL or a unit attention. */
     private boolean isDone(int tag, Task[] tasks) throws IOException {
         int status = header.get(3) & 0xFF;
         int senseKey = status == CHECK_CONDITION && dataBytes > 4 ? data[4] & 0x0F : 0;

@@ -23,7 +23,7 @@ final class ExistingNode {
     /** Empty if the configuration is secure already. */
     private final Optional<String> securedText;
 
-    /** Checks what it can, since a join token must not be used up in vain. */
+    /** Checks all preconditions first, so that a failure does not waste a join token. */
     ExistingNode(Path file) {
         this.file = file.toAbsolutePath();
         this.configuration = NodeFile.read(file);

@@ -12,8 +12,7 @@ import java.util.Optional;
 /**
  * The heap of a node, from its disks and the machine's memory (docs/install.md, "Memory").
  *
- * @param wantedBytes what the disks call for
- * @param bytes what the node gets
+ * @param wantedBytes the size that the disks need @param bytes the size that fits the memory
  */
 record HeapSize(long wantedBytes, long bytes) {
     private static final long MIB = 1 << 20;
@@ -42,7 +41,7 @@ record HeapSize(long wantedBytes, long bytes) {
         return of(diskBytes, system.getTotalMemorySize());
     }
 
-    /** As the JVM takes it. */
+    /** In the syntax of {@code -Xmx}. */
     String option() {
         return bytes / MIB + "m";
     }

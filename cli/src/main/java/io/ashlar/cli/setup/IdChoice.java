@@ -89,7 +89,7 @@ record IdChoice(String raft, @Nullable Integer wantedId, boolean isRejoin) {
         return new NodeSetup.Membership(cluster.cluster().toString(), former.node(), voters);
     }
 
-    /** Asked before the node's key is replaced, which would cut a running node off. */
+    /** Checked before the node's key is replaced, which would lock out a running node. */
     private static boolean listens(String address) {
         try (Socket socket = new Socket()) {
             URI uri = URI.create("tcp://" + address);

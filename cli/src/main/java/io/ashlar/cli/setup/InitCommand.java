@@ -99,7 +99,7 @@ public final class InitCommand implements Runnable {
         out.flush();
     }
 
-    /** A key file that is there already is kept: its keys may be the only ones of something. */
+    /** Keeps an existing key file: it may have the only copy of a key. */
     private static void makeKeys(Path file) {
         try {
             if (Files.exists(file)) {

@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Where a machine learns of its cluster: the options that 'node join' and 'node rejoin' share. */
+/** The options that identify the cluster, shared by 'node join' and 'node rejoin'. */
 final class JoinSource {
     @Option(
             names = "--token",

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Runs the node's own code on the directories of a stopped node, in a process of its own. */
+/** Runs the node's recovery code on a stopped node's directories, in a child process. */
 final class RecoveryProcess {
     private final Path configuration;
     private final NodeFile node;

@@ -12,13 +12,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * What {@code cluster init}, {@code node join} and {@code node rejoin} are told about this machine.
+ * The options that describe this machine, for {@code cluster init}, {@code node join} and {@code
+ * node rejoin}.
  */
 abstract sealed class SetupOptions {
     static final int RAFT_PORT = 7462;
     static final int API_PORT = 7480;
 
-    /** Takes literals only: nodes resolve no names. */
+    /** Accepts only IP literals, because nodes do not resolve names. */
     static final class IpAddress implements ITypeConverter<InetAddress> {
         @Override
         public InetAddress convert(String text) {

@@ -6,7 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Finds out whether files could be written, before a join token is used up. Writes nothing. */
+/** Checks whether files could be written, before a join token is used up. Writes nothing. */
 final class WriteCheck {
     private WriteCheck() {}
 

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The administration interface without its transport: a table of routes. It blocks, so it runs on
- * virtual threads. Changes wait for their outcome; what they answer can be read at once by any
- * node.
+ * The admin API, independent of the transport: it routes, authorizes and validates requests.
+ * Handlers block, so they run on virtual threads. A change is answered after it commits, and is
+ * then visible through every node.
  */
 public final class AdminApi {
     private static final Logger LOG = LoggerFactory.getLogger(AdminApi.class);
@@ -47,9 +47,9 @@ public final class AdminApi {
     }
 
     /**
-     * @param carriesData whether a piece of a volume comes or goes by it, or the key of a stream;
-     *     such a request bypasses {@link Changes}, so it needs no leader, its answer is not kept,
-     *     and its handler writes any audit entry
+     * @param carriesData whether the route transfers volume data or a stream key; such a request
+     *     bypasses {@link Changes}, so it needs no leader, its response is not stored, and its
+     *     handler writes any audit entry
      */
     private record Route(
             String method, List<String> pattern, Handler handler, boolean carriesData) {}
@@ -710,12 +710,12 @@ public final class AdminApi {
         routes.add(new Route(method, List.of(pattern.split("/", -1)), handler, true));
     }
 
-    /** Whether a piece of a volume comes or goes by such a request, or the key of a stream. */
+    /** Whether the route transfers volume data or a stream key. */
     boolean carriesData(String method, String path) {
         return route(method, path).filter(Route::carriesData).isPresent();
     }
 
-    /** Whether the request or its response has up to a MiB of a volume. */
+    /** Whether the request or its response carries up to 1 MiB of volume data. */
     boolean carriesPiece(String method, String path) {
         return route(method, path)
                 .filter(route -> route.carriesData() && route.pattern().getLast().equals("data"))
@@ -753,14 +753,14 @@ public final class AdminApi {
         return security;
     }
 
-    /** Who sent a request; throws an {@link ApiException} for a stranger. */
+    /** Identifies the caller; throws an {@link ApiException} if authentication fails. */
     Caller authenticate(Authenticator.Presented request) {
         return authenticator
                 .map(secure -> secure.authenticate(request))
                 .orElseGet(() -> new Caller(request.origin(), request.user()));
     }
 
-    /** Answers a request; it never throws. */
+    /** Handles a request; never throws. */
     ApiResponse handle(ApiRequest request) {
         try {
             return dispatch(request);
@@ -814,9 +814,9 @@ public final class AdminApi {
     }
 
     /**
-     * A change is refused if it has a parameter or a body that the contract does not name: a
-     * mistyped or misplaced {@code dryRun} must not let it happen. Reads ignore what they do not
-     * know, since monitors and browsers add parameters of their own.
+     * Rejects a change with a parameter or body that the contract does not define, so that a
+     * mistyped or misplaced {@code dryRun} cannot apply it. Reads ignore unknown parameters,
+     * because monitors and browsers add their own.
      */
     private static void checkInput(Route route, ApiRequest request) {
         if (route.method().equals("GET")) {
@@ -833,7 +833,7 @@ public final class AdminApi {
         if (!request.query().isEmpty()) {
             Set<String> known = new HashSet<>(Contract.queryOf(route.method(), path));
             if (!route.carriesData()) {
-                known.add(DRY_RUN); // where it cannot be, the handler says why
+                known.add(DRY_RUN); // a handler without a dry run rejects it
             }
             request.checkQuery(known);
         }

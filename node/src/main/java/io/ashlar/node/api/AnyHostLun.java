@@ -5,7 +5,7 @@ import io.ashlar.metadata.state.Limits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@code anyHost} and {@code lun} fields of a create or clone request ask for.
+ * The {@code anyHost} and {@code lun} fields of a create or clone request.
  *
  * @param fixed the requested LUN, or -1
  * @param isAutomatic whether the state machine picks the LUN, so that parallel requests never clash

@@ -3,7 +3,7 @@ package io.ashlar.node.api;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.metadata.command.Outcome;
 
-/** A request that is not done, as the caller is told. */
+/** An error response. */
 final class ApiException extends RuntimeException {
     private static final String OUT_OF_TOUCH = "out_of_touch";
     private static final String UNKNOWN_OUTCOME = "unknown_outcome";
@@ -12,10 +12,10 @@ final class ApiException extends RuntimeException {
     private final ClusterSchemas.Failure failure;
 
     /**
-     * @param status of HTTP
-     * @param code for programs
-     * @param message for people: what is wrong
-     * @param remedy for people: what to do
+     * @param status the HTTP status
+     * @param code machine-readable
+     * @param message what is wrong
+     * @param remedy what to do
      */
     ApiException(int status, String code, String message, String remedy) {
         super(message);
@@ -40,7 +40,7 @@ final class ApiException extends RuntimeException {
         return new ApiException(503, UNKNOWN_OUTCOME, message, remedy);
     }
 
-    /** What the state machine said. Its messages read "problem; remedy". */
+    /** Converts a rejection by the state machine, whose messages read "problem; remedy". */
     static ApiException of(Outcome.Rejected rejected) {
         String message = rejected.message();
         int semicolon = message.lastIndexOf("; ");

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Paths of requests. They are decoded, except that a slash or a percent sign within a segment stays
+ * Request paths. They are decoded, except that a slash or a percent sign within a segment stays
  * escaped: host names may contain both.
  */
 final class ApiPath {

@@ -16,14 +16,13 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
- * A request without its transport.
+ * An API request, independent of the transport.
  *
  * @param method GET, HEAD, POST, PUT, PATCH, DELETE or OPTIONS
  * @param path without the query; see {@link ApiPath}
- * @param query one value each
+ * @param query one value per name
  * @param body may be empty
- * @param caller who asks
- * @param key the caller's name for this request, with which it is done once; empty if it has none
+ * @param key the idempotency key; empty if there is none
  */
 record ApiRequest(
         String method,
@@ -41,9 +40,9 @@ record ApiRequest(
     }
 
     /**
-     * Refuses what would have no effect.
+     * Rejects unknown query parameters.
      *
-     * @param known names that the operation takes
+     * @param known the names that the operation accepts
      */
     void checkQuery(Set<String> known) {
         for (String name : new TreeSet<>(query.keySet())) {
@@ -64,14 +63,12 @@ record ApiRequest(
         }
     }
 
-    /**
-     * Whether the body says anything; clients send an empty object where there is nothing to say.
-     */
+    /** Whether the body has content; clients send an empty object for no body. */
     boolean hasBody() {
         return !new String(body, StandardCharsets.ISO_8859_1).matches("\\s*(\\{\\s*}|null)?\\s*");
     }
 
-    /** The body as a record; unknown fields are refused by name. */
+    /** Parses the body; unknown fields are rejected by name. */
     <T> T body(Class<T> type) {
         if (body.length == 0) {
             throw ApiException.invalid("the request has no body", "send a JSON object");
@@ -87,7 +84,7 @@ record ApiRequest(
         }
     }
 
-    /** What is wrong, in the words of who wrote the JSON. */
+    /** Describes a parse error in terms of the JSON, not of Java types. */
     private static ApiException wrongBody(JacksonException e) {
         String field =
                 e.getPath().stream()
@@ -153,7 +150,7 @@ record ApiRequest(
         return query.get(key);
     }
 
-    /** Whether the query has it as true. */
+    /** A boolean query parameter; false if absent. */
     boolean flag(String key) {
         String text = query.getOrDefault(key, "false");
         if (!text.equals("true") && !text.equals("false")) {
@@ -162,9 +159,7 @@ record ApiRequest(
         return text.equals("true");
     }
 
-    /**
-     * A place in a volume that the query names, below {@code end} unless that is 0; 0 if absent.
-     */
+    /** A byte offset from the query, below {@code end} unless that is 0; 0 if absent. */
     long query(String key, long end) {
         String text = query.getOrDefault(key, "0");
         try {
@@ -173,13 +168,13 @@ record ApiRequest(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // answered below
+            // reported below
         }
         throw ApiException.invalid(
                 "'" + key + "' is '" + text + "'", "give a number of bytes below " + end);
     }
 
-    /** A whole number of the query. */
+    /** An integer query parameter. */
     int query(String key, int min, int max, int absent) {
         String text = query.get(key);
         if (text == null) {
@@ -191,7 +186,7 @@ record ApiRequest(
                 return value;
             }
         } catch (NumberFormatException e) {
-            // answered below
+            // reported below
         }
         throw ApiException.invalid(
                 "'" + key + "' is '" + text + "'", "give a number in " + min + " to " + max);

@@ -3,12 +3,11 @@ package io.ashlar.node.api;
 import java.util.Map;
 
 /**
- * An answer without its transport.
+ * An API response, independent of the transport.
  *
- * @param status of HTTP
- * @param contentType of the body
+ * @param status the HTTP status
  * @param body may be empty
- * @param headers further ones
+ * @param headers additional headers
  */
 record ApiResponse(int status, String contentType, byte[] body, Map<String, String> headers) {
     static final String JSON = "application/json";
@@ -26,7 +25,7 @@ record ApiResponse(int status, String contentType, byte[] body, Map<String, Stri
         return json(201, view);
     }
 
-    /** An answer that neither caches nor the control state may keep. */
+    /** A response that must not be cached or stored in the control state. */
     static ApiResponse secret(int status, Object view) {
         return new ApiResponse(
                 status,

@@ -6,10 +6,10 @@ import io.ashlar.security.NodeCredentials;
 import io.ashlar.security.PeerTls;
 
 /**
- * What the API of a secure node needs.
+ * The credentials of a secure node's API.
  *
- * @param localTokenHash of the admin token in the node's metadata directory
- * @param configuration for what a joining node is told
+ * @param localTokenHash hash of the admin token in the node's metadata directory
+ * @param configuration source of the settings that a joining node receives
  */
 public record ApiSecurity(
         NodeCredentials credentials,
@@ -20,7 +20,7 @@ public record ApiSecurity(
         return ClusterTrust.fingerprint(credentials.authority().certificate());
     }
 
-    /** For the operations that an open cluster does not have. */
+    /** The error for operations that an open cluster lacks. */
     static ApiException notSecure() {
         return new ApiException(
                 409,

@@ -30,21 +30,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTP around {@link AdminApi}, with a virtual thread for each connection. A secure node speaks
- * HTTPS, and authenticates and authorizes a request before it reads its body. It also serves the
- * web console; requests that a browser sends for any other web page are refused.
+ * The HTTP server for {@link AdminApi}, with a virtual thread for each connection. A secure node
+ * speaks HTTPS, and authenticates and authorizes a request before it reads its body. It also serves
+ * the web console; requests that a browser sends for any other web page are refused.
  */
 public final class ApiServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
     private static final Logger AUDIT = LoggerFactory.getLogger("io.ashlar.audit");
     private static final int BODY_BYTES_MAX = 64 << 10;
 
-    /** Pieces of volumes, of a MiB each, in memory per direction; further requests wait. */
+    /** Maximum 1 MiB data transfers in memory per direction; further requests wait. */
     private static final int PIECES_MAX = 24;
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Connections that a node takes if it has enough file descriptors. */
+    /** Connection limit of a node that has enough file descriptors. */
     public static final int CONNECTIONS_MAX = 256;
 
     private static final HeaderName KEY_HEADER = HeaderNames.create("Idempotency-Key");
@@ -79,7 +79,7 @@ public final class ApiServer implements AutoCloseable {
                         .maxPayloadSize(SnapshotContents.PIECE_BYTES_MAX)
                         .directHandlers(failureBodies())
                         .maxTcpConnections(connectionsMax)
-                        // Also what ends a connection whose client asked for that.
+                        // Also closes connections whose client sent "Connection: close".
                         .idleConnectionTimeout(Duration.ofSeconds(30))
                         .idleConnectionPeriod(Duration.ofSeconds(10))
                         .shutdownGracePeriod(Duration.ofMillis(200))
@@ -90,7 +90,7 @@ public final class ApiServer implements AutoCloseable {
                         .build();
     }
 
-    /** Nodes present their certificates; everybody else presents a token. */
+    /** Nodes authenticate with certificates, other clients with tokens. */
     private void secure(WebServerConfig.Builder builder, PeerTls tls) {
         var context = new ServerTlsContext(tls.trust().reporting(refusals).context(tls.keys()));
         builder.tls(Tls.builder().sslContext(context).build()).useNio(false);
@@ -119,7 +119,7 @@ public final class ApiServer implements AutoCloseable {
         } catch (RuntimeException e) {
             cause = e;
         }
-        // A port that is taken is only logged by the server, not thrown.
+        // Helidon only logs a port conflict; it does not throw.
         if (cause != null || !result.server.isRunning()) {
             String message =
                     "api: cannot listen on "
@@ -135,7 +135,6 @@ public final class ApiServer implements AutoCloseable {
         return result;
     }
 
-    /** The port that it listens on. */
     public int port() {
         return server.port();
     }
@@ -255,7 +254,8 @@ public final class ApiServer implements AutoCloseable {
         byte[] body = answer.body();
         if (body.length > 0) {
             response.header(HeaderNames.CONTENT_TYPE, answer.contentType());
-            if (method.equals("HEAD")) { // the same but the body (RFC 9110, section 9.3.2)
+            if (method.equals(
+                    "HEAD")) { // the headers of a GET, without the body (RFC 9110, section 9.3.2)
                 response.headers().contentLength(body.length);
                 body = new byte[0];
             }
@@ -263,7 +263,7 @@ public final class ApiServer implements AutoCloseable {
         transfers.send(response, body);
     }
 
-    /** A parameter of the query with several values: nobody knows which one is meant. */
+    /** Finds a query parameter that is given twice, which is ambiguous. */
     private static Optional<String> repeated(ServerRequest request) {
         return request.query().toMap().entrySet().stream()
                 .filter(each -> each.getValue().size() > 1)
@@ -276,7 +276,7 @@ public final class ApiServer implements AutoCloseable {
                 413, "too_large", "the body has more than " + bodyBytesMax + " bytes", "send less");
     }
 
-    /** Gives the documented body to the errors that the web server answers by itself. */
+    /** Gives the documented error body to responses that Helidon generates itself. */
     private static DirectHandlers failureBodies() {
         DirectHandler handler =
                 (_, _, status, headers, _) ->

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** The head of the audit log; what is older stands in the nodes' own logs. */
+/** Serves the recent audit entries; older ones are only in the nodes' logs. */
 final class AuditHandler {
     private static final int ENTRIES_DEFAULT = 100;
 
@@ -17,7 +17,7 @@ final class AuditHandler {
         this.control = control;
     }
 
-    /** The newest entries, the oldest of them first. */
+    /** The newest entries, in chronological order. */
     List<ClusterSchemas.Audit> list(ApiRequest request) {
         int limit = request.query("limit", 1, Limits.AUDIT_ENTRIES_MAX, ENTRIES_DEFAULT);
         List<AuditEntry> all = control.current().administration().audit();

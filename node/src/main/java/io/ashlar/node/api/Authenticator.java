@@ -10,14 +10,14 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Finds out who sent a request to a secure node: a token's holder, or another node. */
+/** Authenticates requests to a secure node, by token or by node certificate. */
 final class Authenticator {
     private static final String BEARER = "Bearer ";
     private static final String GET_A_TOKEN =
             "run 'ashlar login' with a valid token, or add --local as root on a node";
 
     /**
-     * What a request presents.
+     * The credentials of a request.
      *
      * @param authorization the header's value; empty if there is none
      * @param certificate of a client that is a node; the handshake has verified it
@@ -50,7 +50,7 @@ final class Authenticator {
         this.joinTokens = joinTokens;
     }
 
-    /** Throws an {@link ApiException} with the status 401 for a stranger. */
+    /** Throws an {@link ApiException} with status 401 if authentication fails. */
     Caller authenticate(Presented request) {
         if (request.certificate.isPresent()) {
             return node(request, request.certificate.get());

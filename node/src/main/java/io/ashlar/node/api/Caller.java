@@ -5,10 +5,10 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Role;
 
 /**
- * Who sent a request.
+ * The sender of a request.
  *
- * @param address of its end of the connection
- * @param user of its operating system, as it claims; empty if it names none
+ * @param address its source address
+ * @param user its operating system user, unverified; may be empty
  * @param token the name of the token that authenticated it; empty if the API is open
  */
 record Caller(String address, String user, String token, Grant grant) {
@@ -23,7 +23,7 @@ record Caller(String address, String user, String token, Grant grant) {
 
     static final Caller UNKNOWN = new Caller("", "");
 
-    /** What a caller may do. */
+    /** A caller's permissions. */
     sealed interface Grant {}
 
     /**
@@ -37,7 +37,7 @@ record Caller(String address, String user, String token, Grant grant) {
         }
     }
 
-    /** Nothing but to join, with the token that has this hash. */
+    /** Only permits a join, with the token that has this hash. */
     record ToJoin(String hash) implements Grant {}
 
     /** A caller of an open API. */
@@ -54,7 +54,7 @@ record Caller(String address, String user, String token, Grant grant) {
         return !tokenHash().isEmpty() && state.access().tokenWithHash(tokenHash()).isEmpty();
     }
 
-    /** What the API tells a caller about itself. */
+    /** The response of {@code GET /v1/identity}. */
     AccessSchemas.Identity identity() {
         String role =
                 grant instanceof ByRole(Role granted, _) ? granted.label() : Contract.JOIN_ROLE;
@@ -68,7 +68,7 @@ record Caller(String address, String user, String token, Grant grant) {
      */
     void checkAllowed(String required) {
         if (required.equals(Contract.JOIN_ROLE)) {
-            return; // JoinHandlers asks for the join token
+            return; // JoinHandlers checks the join token
         }
         checkRole(Role.named(required).orElseThrow());
     }

@@ -15,9 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Requests about room: each node knows its own devices, and the one that is asked adds up. */
+/**
+ * Capacity requests. Each node reports its own devices; the node that serves the request sums them.
+ */
 final class CapacityHandlers {
-    /** Less than peers wait for an answer; a device that is slower is left out of the estimate. */
+    /** Below the timeout of peer requests; a slower device is left out of the estimate. */
     private static final int DEVICE_MILLIS_MAX = 500;
 
     private final ControlAccess control;
@@ -74,7 +76,7 @@ final class CapacityHandlers {
         }
     }
 
-    /** All nodes together, and with {@code ?lose=NODE} what would be left without one. */
+    /** The cluster's capacity, and with {@code ?lose=NODE} the effect of losing a node. */
     ClusterSchemas.Capacity all(ApiRequest request) {
         ControlState state = control.current();
         NodeId self = local.self().node();

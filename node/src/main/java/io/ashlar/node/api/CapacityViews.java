@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What there is room for, from one control state and what the nodes answered. */
+/** Computes capacity figures from one control state and the nodes' reports. */
 final class CapacityViews {
     private final ControlState state;
     private final Map<NodeId, LocalCapacity> answers;
@@ -29,7 +29,7 @@ final class CapacityViews {
     }
 
     /**
-     * @param lost a node, for what its loss would leave
+     * @param lost the node whose loss is to be simulated, if any
      */
     ClusterSchemas.Capacity all(@Nullable NodeId lost) {
         long capacity = sum(_ -> true, LocalCapacity::capacityBytes);
@@ -57,7 +57,7 @@ final class CapacityViews {
                 .sum();
     }
 
-    /** With all copies. */
+    /** Provisioned bytes, including all replicas. */
     private long promised(Pool pool, Predicate<VolumeRecord> volumes) {
         return pool.replicas()
                 * state.volumes().values().stream()
@@ -82,7 +82,10 @@ final class CapacityViews {
                 left(pool));
     }
 
-    /** Chunks fall on all groups in turn, so the node that fills first by its share ends it. */
+    /**
+     * Writable bytes. Chunks are striped over all groups, so the node that fills first is the
+     * limit.
+     */
     private long left(Pool pool) {
         SortedMap<NodeId, Integer> groups = new TreeMap<>();
         for (PgConfig group : state.placementGroups().values()) {
@@ -133,7 +136,9 @@ final class CapacityViews {
         return views;
     }
 
-    /** The first node that is full keeps hosts from writing, whatever room the others have. */
+    /**
+     * Forecasts by the node that fills first: it blocks writes, however much space the others have.
+     */
     private ClusterSchemas.Filling filling() {
         long perDay = 0;
         Double days = null;
@@ -195,7 +200,7 @@ final class CapacityViews {
             }
         }
         long capacity = sum(node -> !node.equals(lost), LocalCapacity::capacityBytes);
-        // Without a place for its copies, the others keep what they have.
+        // If its replicas cannot be rebuilt, the other nodes' usage does not change.
         long used =
                 isRemade
                         ? sum(_ -> true, LocalCapacity::usedBytes)

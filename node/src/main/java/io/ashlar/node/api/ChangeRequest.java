@@ -23,15 +23,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A request that may change something, while its handler runs; bound to the thread, so that every
- * command that the handler submits is told apart by it. Owned by that thread.
+ * The context of a mutating request while its handler runs. It is bound to the handler's thread, so
+ * that every submitted command is tagged with it. Confined to that thread.
  */
 final class ChangeRequest {
     static final ScopedValue<ChangeRequest> CURRENT = ScopedValue.newInstance();
 
     /**
-     * After so long no step begins any more. One may take 20 s, and callers wait for 40: what takes
-     * effect later would do so when they believe that it has failed.
+     * No step starts after this time. A step may take 20 s and clients wait 40 s, so a later one
+     * could take effect after the client has reported a failure.
      */
     private static final long BEGIN_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
 
@@ -45,9 +45,9 @@ final class ChangeRequest {
     private boolean hasUnknownOutcome;
 
     /**
-     * @param node this one
-     * @param millis by the wall clock
-     * @param nanos a clock that only goes on
+     * @param node this node
+     * @param millis wall clock time
+     * @param nanos a monotonic clock
      */
     ChangeRequest(ApiRequest request, NodeId node, long millis, LongSupplier nanos) {
         this.nanos = nanos;
@@ -68,14 +68,14 @@ final class ChangeRequest {
                         words(request.caller().token(), Limits.NAME_MAX));
     }
 
-    /** What the thread does now, if it is a change. */
+    /** The current thread's request, if it is a change. */
     static Optional<ChangeRequest> current() {
         return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
     }
 
     /**
-     * Whether the caller wants to know only what would become of it: then it goes by a copy of the
-     * control state, and nothing may be done that is not a command.
+     * Whether this is a dry run. Commands then apply to a private copy of the control state, and
+     * handlers must have no other side effects.
      */
     boolean isTrial() {
         return isTrial;
@@ -85,12 +85,12 @@ final class ChangeRequest {
         return current().map(ChangeRequest::isTrial).orElse(false);
     }
 
-    /** The state as it would be, if commands of a trial have been applied to it. */
+    /** The state with the commands of the dry run applied, if any. */
     ControlState seen(ControlState real) {
         return imagined == null ? real : imagined;
     }
 
-    /** Applies a command to that state alone. */
+    /** Applies a command to the dry run's private state. */
     Outcome tryOut(ControlState real, Command command) {
         ControlState before = seen(real);
         var result = ControlStateMachine.apply(before, before.index() + 1, command);
@@ -117,7 +117,7 @@ final class ChangeRequest {
         caller.checkRole(RequiredRole.of(seen(state), command));
     }
 
-    /** To be called before anything is changed: its caller may have given it up. */
+    /** Call before each change: the client may have timed out. */
     void checkTime() {
         if (nanos.getAsLong() - begunNanos > BEGIN_NANOS_MAX) {
             throw new ApiException(
@@ -135,12 +135,12 @@ final class ChangeRequest {
         current().ifPresent(ChangeRequest::checkTime);
     }
 
-    /** The command as a part of this request. */
+    /** Tags a command with this request. */
     Command with(Command command) {
         return new Command.Administer(asked(), command);
     }
 
-    /** A command was applied, or another node has done a part and has told so itself. */
+    /** Counts an applied command, or a step that another node has run and audited. */
     void onStep() {
         steps++;
     }
@@ -154,7 +154,7 @@ final class ChangeRequest {
         return steps > 0 || hasUnknownOutcome;
     }
 
-    /** For the node that does it in this one's stead, which tells it in the audit log. */
+    /** Headers for a forwarded request, so that the other node audits the original caller. */
     String[] headers() {
         return new String[] {
             Caller.FOR_HEADER,
@@ -171,8 +171,8 @@ final class ChangeRequest {
     }
 
     /**
-     * Tells requests apart that were given the same key by mistake. Secrets do not count: whoever
-     * sees the digest could try words until one fits.
+     * Detects an idempotency key that is reused for a different request. Secrets are excluded,
+     * because the digest would allow a dictionary attack.
      */
     private static long digest(ApiRequest request) {
         try {
@@ -183,7 +183,7 @@ final class ChangeRequest {
                     new TreeMap<>(request.query()).toString().getBytes(StandardCharsets.UTF_8));
             return ByteBuffer.wrap(digest.digest(withoutSecrets(request.body()))).getLong();
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
+            throw new IllegalStateException(e); // every JDK has SHA-256
         }
     }
 
@@ -193,11 +193,11 @@ final class ChangeRequest {
                     ? Json.MAPPER.writeValueAsBytes(fields)
                     : body;
         } catch (JacksonException e) {
-            return new byte[0]; // The handler refuses it.
+            return new byte[0]; // The handler rejects it.
         }
     }
 
-    /** Whether there were any. */
+    /** Masks secret fields; returns whether there were any. */
     private static boolean maskSecrets(ObjectNode fields) {
         List<String> secrets =
                 fields.propertyNames().stream()
@@ -207,7 +207,7 @@ final class ChangeRequest {
         return !secrets.isEmpty();
     }
 
-    /** Query and body, without what nobody may read later. */
+    /** The query and body for the audit log, with secrets masked. */
     private static String detail(ApiRequest request) {
         String query = request.query().isEmpty() ? "" : new TreeMap<>(request.query()) + " ";
         if (request.body().length == 0) {
@@ -224,12 +224,12 @@ final class ChangeRequest {
                 return (query + (fields.isEmpty() ? "" : fields)).trim();
             }
         } catch (JacksonException e) {
-            // The handler refuses it, so nothing is told of it.
+            // The handler rejects it, so it is not audited.
         }
         return query.trim();
     }
 
-    /** Printable letters only, and not too many: people read them on terminals. */
+    /** Truncates text and replaces control characters, because it is shown on terminals. */
     private static String words(String text, int lettersMax) {
         StringBuilder out = new StringBuilder();
         text.codePoints()

@@ -10,16 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests that change something. Each is told in the audit log when it has done so; one with a key
- * ({@code Idempotency-Key}) is done once, whichever nodes it comes to and however often, and has
- * the same answer each time. What was refused has changed nothing: it is neither remembered nor
- * told, and a repeat is judged anew.
+ * Runs mutating requests. A successful one is written to the audit log. One with an {@code
+ * Idempotency-Key} is applied once and always gets the same response, however often and on
+ * whichever nodes it is retried. A rejected request is neither stored nor audited, and its retry is
+ * evaluated again.
  *
- * <p>With {@code ?dryRun=true} a request is judged and answered as ever, and changes nothing.
+ * <p>With {@code ?dryRun=true} a request is validated and answered as usual, but changes nothing.
  *
- * <p>The key goes with the commands of the request, so the log decides which of two repeats was
- * first. Should the node end between the change and its answer, the repeat finds the change and
- * makes the answer from what there is.
+ * <p>The key travels with the request's commands, so the Raft log orders concurrent retries. If the
+ * node dies between the change and the response, the retry finds the change and builds the response
+ * from the current state.
  */
 final class Changes {
     private static final Logger LOG = LoggerFactory.getLogger(Changes.class);
@@ -64,7 +64,7 @@ final class Changes {
                 throw e;
             }
             if (request.method().equals("DELETE") && e.status() == 404) {
-                return ApiResponse.empty(); // so it was the first time
+                return ApiResponse.empty(); // the first attempt deleted it
             }
             throw new ApiException(
                     409,
@@ -78,7 +78,7 @@ final class Changes {
         return response;
     }
 
-    /** Whether the answer is there; one that was too long or secret is made anew. */
+    /** Whether the response was stored; one that was too long or secret is rebuilt. */
     private static boolean isKept(DoneRequest before) {
         return before.status() == 204 || !before.answer().isEmpty();
     }
@@ -98,7 +98,7 @@ final class Changes {
         return before;
     }
 
-    /** What has no key and is in the audit log needs nothing more. */
+    /** Stores the response. A request without a key that is already audited needs no entry. */
     private void conclude(ChangeRequest change, ApiResponse response) {
         var asked = change.asked();
         if (asked.key().isEmpty() && asked.step() > 0) {
@@ -109,7 +109,10 @@ final class Changes {
         try {
             control.submitPlain(new Command.ConcludeRequest(asked, response.status(), kept));
         } catch (ApiException e) {
-            LOG.warn("{} was done; that could not be noted: {}", asked.action(), e.getMessage());
+            LOG.warn(
+                    "{} succeeded, but its result could not be recorded: {}",
+                    asked.action(),
+                    e.getMessage());
         }
     }
 }

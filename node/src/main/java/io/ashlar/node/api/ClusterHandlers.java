@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Requests that read: status, nodes, placement groups. They answer without a leader too. */
+/** Read-only requests for status, nodes and placement groups. They work without a leader. */
 final class ClusterHandlers {
     private static final Duration HEARTBEAT_WAIT_MAX = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT_POLL = Duration.ofMillis(50);
@@ -35,7 +35,7 @@ final class ClusterHandlers {
         this.peers = peers;
     }
 
-    /** The nodes' answers; this node's own needs no network. */
+    /** Queries every node's local status; this node's is read directly. */
     Map<NodeId, NodeSchemas.Local> answers(ControlState state) {
         NodeId self = local.self().node();
         List<NodeRecord> others =
@@ -81,7 +81,7 @@ final class ClusterHandlers {
         return heard;
     }
 
-    /** Asks all nodes, for the health checks. */
+    /** Queries all nodes for the health checks. */
     ClusterSurvey survey(ControlState state) {
         long askedMillis = System.currentTimeMillis();
         Map<NodeId, NodeSchemas.Local> answers = answers(state);
@@ -190,7 +190,7 @@ final class ClusterHandlers {
         return views(control.newestKnown()).nodes();
     }
 
-    /** One node; answered without a leader too, if this node has heard of it. */
+    /** One node; works without a leader if the local view has the node. */
     NodeSchemas.Node node(String text) {
         ControlState near = control.newestKnown();
         boolean isKnown =

@@ -30,14 +30,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Views of one control state, together with what the nodes answered. Made for one request. */
+/** Builds API objects from one control state and the nodes' reports. One instance per request. */
 final class ClusterViews {
     private final ControlState state;
     private final Map<NodeId, NodeSchemas.Local> answers;
     private final Set<NodeId> voters;
     private final HealthRules health;
 
-    /** Made on first use, so that a list does not go through all mappings for each of its items. */
+    /** Lazy indexes, so that a list does not scan all mappings for each item. */
     private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByVolume;
 
     private @Nullable Map<String, List<HostSchemas.Mapping>> mappingsByHost;
@@ -227,7 +227,7 @@ final class ClusterViews {
         long chunks = volume.chunkCount();
         SortedMap<Integer, Long> primaries = new TreeMap<>();
         Health worst = Health.HEALTHY;
-        // The first chunks, at most one for each group, say it all: the others follow in turn.
+        // Chunks are striped round-robin, so the first chunk in each group is representative.
         for (long chunk = 0; pool != null && chunk < Math.min(chunks, pgCount); chunk++) {
             PgId id = volume.placementGroup(chunk, pool);
             PgConfig group = state.placementGroups().get(id);

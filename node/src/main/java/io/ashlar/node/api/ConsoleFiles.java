@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
 final class ConsoleFiles {
     private static final String OWN = "/io/ashlar/console/";
 
-    /** A dot stands only within a file's name, so no path leads out of its directory. */
+    /** Dots are allowed only inside a file name, which prevents path traversal. */
     private static final String FILE = "((?:[a-z-]+/)*[\\w-]+(?:\\.[a-z]+)?\\.(?:js|css|svg))";
 
     private static final Pattern OWN_FILE = Pattern.compile("/console/" + FILE);

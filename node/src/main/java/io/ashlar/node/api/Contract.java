@@ -11,8 +11,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * The contract of this interface, an OpenAPI document. It is written by hand, in YAML, and served
- * as JSON. Read once, when somebody asks for it.
+ * The API's OpenAPI document. It is written by hand in YAML, served as JSON, and loaded on first
+ * use.
  */
 public final class Contract {
     private static final String RESOURCE = "openapi.yaml";
@@ -26,7 +26,6 @@ public final class Contract {
         static final JsonNode DOCUMENT = read();
     }
 
-    /** The document as it is served. */
     public static JsonNode document() {
         return Holder.DOCUMENT;
     }

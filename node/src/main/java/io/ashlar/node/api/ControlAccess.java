@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The control state for threads that may wait, which those of the administration are. */
+/** Blocking access to the control state, for API handlers. */
 final class ControlAccess {
     private static final int TIMEOUT_SECONDS = 30;
 
-    /** How long a look at the cluster waits for a leader, since it shows something without one. */
+    /** How long a status request waits for a leader before it uses the local view. */
     private static final int LOOK_SECONDS = 1;
 
     private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
@@ -29,12 +29,12 @@ final class ControlAccess {
         this.client = client;
     }
 
-    /** Runs a read for which {@link #current} gives the view as it is, even without a leader. */
+    /** Runs a read in which {@link #current} returns the local view, even without a leader. */
     static <T> T withoutBarriers(Supplier<T> read) {
         return ScopedValue.where(WITHOUT_BARRIERS, true).call(read::get);
     }
 
-    /** The view as it is, perhaps behind the cluster. */
+    /** The local view, which may be stale. */
     ControlState newest() {
         ControlState real = client.state();
         return ChangeRequest.current().map(change -> change.seen(real)).orElse(real);
@@ -48,7 +48,7 @@ final class ControlAccess {
         return client.isLeader();
     }
 
-    /** A view that holds everything that was answered before this call. */
+    /** A linearizable read: the view includes every change acknowledged before this call. */
     ControlState current() {
         if (WITHOUT_BARRIERS.isBound()) {
             return newest();
@@ -62,8 +62,9 @@ final class ControlAccess {
     }
 
     /**
-     * The same, if a leader answers soon; without one, the view as it is. For what has to answer in
-     * any case. A node that has just started may be far behind, and shows what was whole long ago.
+     * Like {@link #current}, but falls back to the local view if no leader replies soon. For
+     * requests that must always be answered. A node that has just started may then show a very old
+     * state.
      */
     ControlState newestKnown() {
         var done = new CompletableFuture<Long>();
@@ -73,8 +74,8 @@ final class ControlAccess {
     }
 
     /**
-     * Submits a command and gives its value, or says why it was not applied. What is submitted for
-     * a request that changes something says so.
+     * Submits a command as a step of the current request, if any. Throws an {@link ApiException}
+     * unless it was applied.
      */
     Outcome.Applied submit(Command command) {
         Optional<ChangeRequest> change = ChangeRequest.current();
@@ -88,7 +89,7 @@ final class ControlAccess {
         return applied;
     }
 
-    /** The same, whatever the thread does. */
+    /** Like the method above, but not as a step of the current request. */
     Outcome.Applied submitPlain(Command command) {
         var done = new CompletableFuture<Outcome>();
         client.submit(command, Runnable::run, done::complete);
@@ -96,10 +97,11 @@ final class ControlAccess {
     }
 
     /**
-     * Has another part of the node submit what this request asks for, and gives its value, or says
-     * why it was not applied.
+     * Lets another component submit a step of the current request. Throws an {@link ApiException}
+     * unless it was applied.
      *
-     * @param start begins it: given what makes the command one of this request, and whom to tell
+     * @param start starts the operation, given a function that tags the command and a callback for
+     *     the outcome
      */
     Outcome.Applied submitted(BiConsumer<UnaryOperator<Command>, Consumer<Outcome>> start) {
         Optional<ChangeRequest> change = ChangeRequest.current();
@@ -111,14 +113,14 @@ final class ControlAccess {
         return applied;
     }
 
-    /** The same, whatever the thread does. */
+    /** Like the method above, but not as a step of the current request. */
     Outcome.Applied submittedPlain(Consumer<Consumer<Outcome>> start) {
         var done = new CompletableFuture<Outcome>();
         start.accept(done::complete);
         return applied(outcome(done));
     }
 
-    /** What is still under way when nobody waits any longer may be done yet. */
+    /** Waits for the outcome. After a timeout the command may still be applied. */
     private static Outcome outcome(CompletableFuture<Outcome> future) {
         Outcome outcome = await(future, new Outcome.Unknown("it is still under way"));
         if (outcome instanceof Outcome.Unknown) {

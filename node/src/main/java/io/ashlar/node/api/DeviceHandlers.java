@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Replaces a device that has failed; done by the node that has it, whoever is asked. */
+/** Replaces a failed device. The request is forwarded to the device's node. */
 final class DeviceHandlers {
-    /** Closing the old one and formatting the new one may take so long. */
+    /** Covers closing the old device and formatting the new one. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int GROUPS_NAMED = 5;
@@ -87,7 +87,7 @@ final class DeviceHandlers {
         }
     }
 
-    /** What only this device has is not given up by a slip. */
+    /** Prevents the accidental loss of a group's last replica. */
     private static void checkNotLastCopy(ControlState state, NodeId node, DeviceId device) {
         List<String> only = new ArrayList<>();
         for (PgConfig group : state.placementGroups().values()) {
@@ -118,7 +118,7 @@ final class DeviceHandlers {
                 return new DeviceId(id);
             }
         } catch (IllegalArgumentException e) {
-            // answered below
+            // reported below
         }
         throw ApiException.invalid(
                 "'" + text + "' is not a device id", "'ashlar node show NODE' lists its devices");

@@ -57,14 +57,14 @@ final class DigestHandler {
                                     isCounted ? blocks(device, pg, chunk) : null));
                 }
             }
-            // A group lies on one device of a node, so one device at most has chunks of it.
+            // A group is stored on one device per node, so at most one device has its chunks.
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
         return new NodeSchemas.Digests(
                 local.self().node().value(), pg.toString(), digests, next(last));
     }
 
-    /** How many blocks take room: those that are zeros do not. */
+    /** Counts the allocated blocks; zero blocks take no space. */
     private int blocks(ChunkDevice device, PgId pg, ChunkId chunk) {
         VolumeRecord volume = control.newest().volumes().get(chunk.volume());
         int end =
@@ -120,7 +120,7 @@ final class DigestHandler {
                 return new PgId(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
             }
         } catch (IllegalArgumentException e) {
-            // answered below
+            // reported below
         }
         throw ApiException.invalid(
                 "'" + text + "' is not a placement group", "write POOL.INDEX, for example 1.0");
@@ -136,7 +136,7 @@ final class DigestHandler {
                         Long.parseLong(parts[2]));
             }
         } catch (IllegalArgumentException e) {
-            // answered below
+            // reported below
         }
         throw ApiException.invalid(
                 "'" + text + "' is not a chunk", "repeat what 'next' said, for example vol1/1/0");

@@ -6,7 +6,7 @@ import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.List;
 
-/** Requests that have a volume promise more than when it was made (ADR 19). */
+/** Raises a volume's durability from replicated to sync (ADR 19). */
 final class DurabilityHandler {
     private final ControlAccess control;
     private final VolumeHandlers volumes;
@@ -18,7 +18,7 @@ final class DurabilityHandler {
         this.snapshots = snapshots;
     }
 
-    /** Its hosts go on meanwhile; what it has acknowledged is on stable storage then. */
+    /** Works online. On return, all acknowledged writes are on stable storage. */
     VolumeSchemas.Volume set(String name, VolumeSchemas.VolumeSettings wanted) {
         if (wanted.durability() == null) {
             throw ApiException.invalid("'durability' is missing", "give 'sync'");

@@ -8,7 +8,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the blocks of chunks to extents of a volume, for one page. */
+/** Merges the changed blocks of chunks into one page of volume extents. */
 final class ExtentList {
     private static final String DATA = "data";
     private static final String ZERO = "zero";
@@ -22,9 +22,9 @@ final class ExtentList {
     private @Nullable Long next;
 
     /**
-     * @param from nothing before it is of this page
-     * @param end the volume's
-     * @param max extents of a page
+     * @param from the page's first byte
+     * @param end the volume's size
+     * @param max extents per page
      */
     ExtentList(long from, long end, int max) {
         this.from = from;
@@ -32,7 +32,7 @@ final class ExtentList {
         this.max = max;
     }
 
-    /** Adds a chunk; they come in order. */
+    /** Adds a chunk; call in ascending order. */
     void add(long offset, int bytes, ChunkChanges chunk) {
         BitSet changed = (BitSet) chunk.data().clone();
         changed.or(chunk.zeros());
@@ -68,7 +68,7 @@ final class ExtentList {
     }
 
     /**
-     * @param looked how far it was looked at
+     * @param looked the offset up to which the volume was scanned
      */
     SnapshotSchemas.Extents page(long looked) {
         return new SnapshotSchemas.Extents(

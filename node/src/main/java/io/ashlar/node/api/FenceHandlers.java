@@ -20,9 +20,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Requests that move volumes, and what their fences left. */
+/** Requests that move volumes between owners, and that report fence certificates. */
 final class FenceHandlers {
-    /** Longer than the move's own limits, which come first. */
+    /** Longer than the move's own timeouts. */
     private static final int MOVE_SECONDS = 30;
 
     private static final double NANOS_PER_MILLI = 1e6;
@@ -151,9 +151,9 @@ final class FenceHandlers {
         }
     }
 
-    // ---- evidence
+    // ---- fence certificates
 
-    /** What all nodes that answer have kept of a volume, by access epoch. */
+    /** A volume's certificates from all reachable nodes, by access epoch. */
     VolumeSchemas.FenceProof proof(String name) {
         ControlState state = control.newestKnown();
         VolumeRecord volume = VolumeHandlers.named(state, name);
@@ -178,7 +178,7 @@ final class FenceHandlers {
                 switches);
     }
 
-    /** How many parts of commands for a volume the nodes that answer have refused. */
+    /** How many requests for a volume the reachable nodes have rejected as fenced. */
     long refused(ControlState state, VolumeId volume) {
         return ask(state, volume).values().stream()
                 .mapToLong(VolumeSchemas.FenceProof::refused)
@@ -199,7 +199,7 @@ final class FenceHandlers {
         return answers;
     }
 
-    /** What this node has kept. */
+    /** This node's certificates. */
     VolumeSchemas.FenceProof localProof(String id) {
         try {
             return localProof(new VolumeId(Long.parseLong(id)));
@@ -271,7 +271,7 @@ final class FenceHandlers {
         return Math.round(nanos / NANOS_PER_MILLI * 1000) / 1000.0;
     }
 
-    /** Certificates are dated by a clock that knows no calendar. */
+    /** Converts a certificate's monotonic timestamp to wall clock time. */
     private String time(long nanos) {
         long agoMillis = (local.clockNanos() - nanos) / 1_000_000;
         return Instant.now().minusMillis(agoMillis).toString();

@@ -1,19 +1,18 @@
 package io.ashlar.node.api;
 
 /**
- * How a node's devices fill.
+ * The growth rate of a node's used space.
  *
- * @param bytesPerDay negative if they empty
- * @param samples that it rests on
- * @param seconds between the first and the last of them
+ * @param bytesPerDay negative if usage shrinks
+ * @param samples how many the estimate is based on
+ * @param seconds between the first and the last sample
  */
 public record Growth(long bytesPerDay, int samples, long seconds) {
-    /** Nothing is known yet. */
     public static final Growth UNKNOWN = new Growth(0, 0, 0);
 
     private static final int SAMPLES_MIN = 10;
 
-    /** Whether it rests on enough to be told. */
+    /** Whether there are enough samples to report it. */
     public boolean isKnown() {
         return samples >= SAMPLES_MIN;
     }

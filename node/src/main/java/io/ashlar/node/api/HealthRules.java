@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a placement group's configuration and the nodes that answer say about its health. */
+/**
+ * Derives the health of nodes and placement groups from the control state and the nodes' reports.
+ */
 final class HealthRules {
     /** A group's health, and the reason unless it is healthy. */
     record Verdict(Health health, @Nullable String reason) {}
@@ -23,7 +25,7 @@ final class HealthRules {
     private final ControlState state;
     private final Map<NodeId, NodeSchemas.Local> answers;
 
-    /** Nodes that live, as others say, whether they answer this one or not. */
+    /** Nodes that others report as alive, even if this node cannot reach them. */
     private final Set<NodeId> alive = new TreeSet<>();
 
     private final Set<NodeId> heard;
@@ -46,7 +48,7 @@ final class HealthRules {
         }
     }
 
-    /** Whether the node's registered process answered, or answers others. */
+    /** Whether the node's registered process replied, or is reachable from other nodes. */
     boolean isUp(NodeRecord node) {
         NodeSchemas.Local answer = answers.get(node.id());
         return answer == null
@@ -54,7 +56,10 @@ final class HealthRules {
                 : answer.incarnation().equals(hex(node.incarnation()));
     }
 
-    /** Whether it also follows the control plane; who does not sees nothing of what it is given. */
+    /**
+     * Whether the node is up, not stalled, and follows the Raft log, so that it learns of new
+     * roles.
+     */
     boolean isFit(NodeRecord node) {
         NodeSchemas.Local answer = answers.get(node.id());
         return isUp(node) && answer != null && answer.inTouch() && stalled(node).isEmpty();
@@ -70,7 +75,7 @@ final class HealthRules {
         return Long.toHexString(incarnation);
     }
 
-    /** Whether this member's very process is registered and answered, and its device works. */
+    /** Whether this member's incarnation is the registered one and is up, and its device works. */
     private boolean isLive(Member member) {
         NodeRecord node = state.nodes().get(member.node());
         return node != null

@@ -8,7 +8,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostGroup;
 import java.util.List;
 
-/** Requests about host groups, their hosts and what is mapped to them. */
+/** Requests about host groups, their members and their mappings. */
 final class HostGroupHandlers {
     private final ControlAccess control;
     private final Unmapping unmapping;

@@ -9,11 +9,11 @@ import io.ashlar.metadata.state.Mapping;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Requests about hosts and what is mapped to them. */
+/** Requests about hosts and their mappings. */
 final class HostHandlers {
     /**
-     * The forms of RFC 7143, section 4.2.7, and of NVMe; what follows is as hosts are known to have
-     * it.
+     * The prefixes of RFC 7143, section 4.2.7, and of NVMe; the rest is lenient, to match real
+     * hosts.
      */
     private static final Pattern NAME =
             Pattern.compile("([in]qn\\.[!-+\\--~]+|eui\\.[0-9a-f]{16}|naa\\.([0-9a-f]{16}){1,2})");
@@ -96,7 +96,7 @@ final class HostHandlers {
         unmapping.submit(new Command.UnmapVolume(InitiatorName.normalized(host), id), id);
     }
 
-    /** Shows a volume to every host, whether it is known or not. */
+    /** Maps a volume to every host, registered or not. */
     HostSchemas.GroupMapping mapToEvery(String volume, HostSchemas.MapVolume request) {
         VolumeId id = VolumeHandlers.named(control.current(), volume).id();
         int lun = request.lun() == null ? -1 : request.lun();

@@ -50,7 +50,7 @@ final class HostSecretHandlers {
         ClusterKeys shared = keys.shared();
         refuseReversed(name, secrets, shared);
         SealedChap sealed = SealedChap.of(shared, name, secrets);
-        if (hasMappings(name)) { // others have no disks of their own to lose
+        if (hasMappings(name)) { // a host without mappings has no disks to lose
             refuseLockout(name, before -> before.with(sealed), force);
         }
         control.submit(new Command.SealChap(name, sealed));
@@ -62,7 +62,7 @@ final class HostSecretHandlers {
         return luns != null && !luns.isEmpty();
     }
 
-    /** Which host it is about is not told: that would help to guess secrets. */
+    /** The error does not name the other host, because that would help to guess secrets. */
     private void refuseReversed(String name, ChapSecrets secrets, ClusterKeys shared) {
         for (HostRecord other : control.newest().hosts().values()) {
             if (!other.name().equals(name)

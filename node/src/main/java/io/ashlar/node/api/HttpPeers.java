@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executors;
 
-/** Asks the other nodes over their own administration interfaces. */
+/** Queries the other nodes through their admin APIs. */
 public final class HttpPeers implements Peers, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -73,7 +73,7 @@ public final class HttpPeers implements Peers, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (java.io.IOException | RuntimeException e) {
-            // It does not answer, or not what a node of this version would: it counts as down.
+            // No response, or an unparsable one: the node counts as down.
         }
     }
 

@@ -27,14 +27,14 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes that are made from streams, or brought up to date by them. What comes is written to a
- * layer that nobody else sees until the last of it is there; clients check the stream.
+ * Creates or updates volumes from export streams. Data is written to a layer that stays invisible
+ * until the import finishes. The client verifies the stream.
  */
 final class ImportHandlers {
-    /** How long one request compares the volume with the base; the client asks again then. */
+    /** How long one request compares the volume with the base; the client then repeats it. */
     private static final Duration COMPARE_MAX = Duration.ofSeconds(15);
 
-    /** How long a write is tried again that was refused for a reason that passes. */
+    /** How long a write is retried after a transient error. */
     private static final Duration WRITE_MAX = Duration.ofSeconds(25);
 
     private static final Duration AGAIN = Duration.ofMillis(50);
@@ -71,7 +71,7 @@ final class ImportHandlers {
 
     // ---- begin
 
-    /** Begins an import, or tells where to go on with one. */
+    /** Starts an import, or returns the position at which to resume one. */
     SnapshotSchemas.Import begin(String name, SnapshotSchemas.BeginImport request) {
         UUID stream = request.stream();
         Long bytes = request.bytes();
@@ -137,7 +137,10 @@ final class ImportHandlers {
         return now.view();
     }
 
-    /** What is to be encrypted must not get to disks in clear by way of a volume that is not. */
+    /**
+     * Prevents an encrypted import from reaching the disks in plaintext through an unencrypted
+     * volume.
+     */
     private static void checkEncrypted(VolumeRecord volume, SnapshotSchemas.BeginImport request) {
         if (Boolean.TRUE.equals(request.encrypted()) && volume.key().isEmpty()) {
             throw new ApiException(
@@ -162,13 +165,13 @@ final class ImportHandlers {
                                     volume.id(), held.getOrDefault(volume.id(), 0L), stream, base));
         } catch (ApiException e) {
             if (base == 0) {
-                volumes.delete(name, true); // it was made for the import
+                volumes.delete(name, true); // it was created for the import
             }
             throw e;
         }
     }
 
-    /** The snapshot of the volume from which the stream goes on. */
+    /** Finds the volume's snapshot that is the base of an incremental stream. */
     private static SnapshotRecord base(
             ControlState state, VolumeRecord volume, SnapshotSchemas.BeginImport request) {
         String snapshot = request.snapshot();
@@ -206,10 +209,10 @@ final class ImportHandlers {
     }
 
     /**
-     * Refuses a volume that does not show the base while its hosts still use it: they get errors as
-     * soon as the import begins. They may write until then, so it is compared again.
+     * Rejects a volume that differs from the base before its hosts are disturbed: they get errors
+     * once the import starts. They may write until then, so the volume is compared again later.
      *
-     * @param end when to leave the rest to that, by {@link System#nanoTime}
+     * @param end deadline by {@link System#nanoTime}; the later comparison covers the rest
      */
     private void compareFirst(ControlState state, VolumeRecord volume, long base, long end) {
         for (Long next = 0L; next != null && System.nanoTime() - end < 0; ) {
@@ -230,9 +233,10 @@ final class ImportHandlers {
     }
 
     /**
-     * The volume must show the base still: whatever else it has would be mixed with the stream.
+     * Checks that the volume still equals the base; other data would be mixed with the stream.
      *
-     * @param end when the client has to ask again, by {@link System#nanoTime}
+     * @param end deadline by {@link System#nanoTime}, after which the client must repeat the
+     *     request
      */
     private Found compared(Found begun, long end) {
         if (begun.running().isChecked() || ChangeRequest.isTrialNow()) {
@@ -285,7 +289,7 @@ final class ImportHandlers {
 
     // ---- data
 
-    /** Writes a piece, or zeros if it has no body; answered when it is on stable storage. */
+    /** Writes the body, or zeros if there is none; replies when the data is on stable storage. */
     ApiResponse write(String name, ApiRequest request) {
         long offset = request.query("offset", Long.MAX_VALUE);
         boolean isZeros = request.body().length == 0;
@@ -305,7 +309,7 @@ final class ImportHandlers {
         });
     }
 
-    /** An import that takes such a piece; this node may not have heard yet that it does. */
+    /** Finds the import that accepts this range, with a read barrier if the local view lacks it. */
     private Found taking(String name, UUID stream, long offset, long length) {
         Found found = running(control.newest(), name, stream);
         if (!found.running().isChecked() || length > found.volume().bytes() - offset) {
@@ -335,7 +339,9 @@ final class ImportHandlers {
         }
     }
 
-    /** The data, with the checksums that it keeps from here on. */
+    /**
+     * Verifies the body's checksum, and attaches the per-block checksums that are stored with it.
+     */
     private static Payload checked(long offset, ApiRequest request) {
         byte[] body = request.body();
         if (body.length % Sizes.BLOCK_BYTES != 0 || offset % Sizes.BLOCK_BYTES != 0) {
@@ -356,8 +362,8 @@ final class ImportHandlers {
     }
 
     /**
-     * What a host would repeat is repeated here: each place is written once in a stream, so that
-     * the order does not matter, and no other import can be under way when a copy comes late.
+     * Retries transient errors, as a host would. A stream writes each range once, so order does not
+     * matter, and a delayed duplicate cannot land in another import.
      */
     private void submit(Found found, IoRequest command) {
         long end = System.nanoTime() + WRITE_MAX.toNanos();
@@ -386,7 +392,7 @@ final class ImportHandlers {
                                 409,
                                 "no_import",
                                 "the import into volume " + found.volume().name() + " is over",
-                                "begin it anew");
+                                "start it again");
                 default ->
                         throw new ApiException(
                                 500,
@@ -427,7 +433,7 @@ final class ImportHandlers {
                 "'ashlar status' tells what is down; try again");
     }
 
-    /** Notes that all before a place is written, for who has to go on. */
+    /** Records that everything before an offset is written, for a resume. */
     ApiResponse noteProgress(String name, ApiRequest request) {
         long position = request.query("position", Long.MAX_VALUE);
         Found found = taking(name, stream(request), position, 0);
@@ -437,7 +443,7 @@ final class ImportHandlers {
 
     // ---- end
 
-    /** All has come, and the client has found it good: everybody sees it. */
+    /** Makes the imported data visible, after the client has sent and verified the whole stream. */
     VolumeSchemas.Volume finish(String name, SnapshotSchemas.FinishImport request) {
         Found found = running(control.current(), name, request.stream());
         VolumeRecord volume = found.volume();
@@ -462,7 +468,10 @@ final class ImportHandlers {
         return volumes.show(name);
     }
 
-    /** Gives an import up; the volume shows what it did before, or goes if it was made for it. */
+    /**
+     * Cancels an import. The volume reverts to its former contents, or is deleted if the import
+     * created it.
+     */
     void cancel(String name) {
         cancel(running(control.current(), name, null));
     }

@@ -6,13 +6,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This node as a host of its own, by which imports write: through the volume's owner and all its
- * fences, like every other host. Safe for use by any thread.
+ * The internal host through which imports write. Its I/O passes the volume's owner and all fences,
+ * like any other host's. Thread-safe.
  */
 public interface ImportWriter {
-    /** Submits a command of the import of a stream. */
     CompletableFuture<IoResult> submit(UUID stream, IoRequest request);
 
-    /** Whether hosts want the time that an import would take. */
+    /** Whether host I/O is queued, so that an import should throttle itself. */
     boolean hostsWait();
 }

@@ -18,7 +18,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Jobs: what runs, how far it is, and an operator's wishes. */
+/** Lists, starts, pauses, resumes and cancels jobs. */
 final class JobHandlers {
     private final ControlAccess control;
     private final ClusterHandlers cluster;
@@ -30,7 +30,7 @@ final class JobHandlers {
         this.stamps = stamps;
     }
 
-    /** All jobs that are remembered, the oldest first. */
+    /** All retained jobs, oldest first. */
     List<ClusterSchemas.Job> list() {
         ControlState state = control.current();
         return state.jobs().all().values().stream().map(job -> view(state, job)).toList();
@@ -120,7 +120,7 @@ final class JobHandlers {
         }
         VolumeRecord volume = VolumeHandlers.named(state, request.volume());
         Pool pool = VolumeHandlers.pool(state, request.pool());
-        // As for a new volume: small ones do not all begin at the same groups.
+        // A random base, as for a new volume, so that small volumes spread over the groups.
         int base = ThreadLocalRandom.current().nextInt(pool.pgCount());
         return JobKind.MovePool.to(volume.id(), pool.id(), base);
     }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * token created is valid only while a leader confirms that the API token exists. Thread-safe.
  */
 final class JoinTokens {
-    /** Spent tokens are kept up to this limit, to tell their holders what happened. */
+    /** Spent tokens are kept up to this limit, for precise error messages. */
     private static final int TOKENS_MAX = 1024;
 
     private static final int ID_DIGITS = 12;

@@ -28,11 +28,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cluster keys: which there are, what they have sealed, and sealing that with the newest one. */
+/** Lists and rotates cluster keys, and wraps and unwraps stream keys. */
 final class KeyHandlers {
     private static final Logger LOG = LoggerFactory.getLogger(KeyHandlers.class);
 
-    /** Looks for what was sealed with an older key while the newest was being spread. */
+    /** Further passes catch secrets that were encrypted with an older key during the rotation. */
     private static final int PASSES_MAX = 5;
 
     private final ControlAccess control;
@@ -45,7 +45,7 @@ final class KeyHandlers {
         this.local = local;
     }
 
-    /** Those in use and those that any node has, the newest last as far as this node knows. */
+    /** The keys that are in use or present on any node; this node's newest key is last. */
     List<ClusterSchemas.Key> list() {
         ControlState state = control.current();
         Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
@@ -57,7 +57,7 @@ final class KeyHandlers {
                 .values()
                 .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
-        // Those of this node stand last, in the order of its file.
+        // This node's keys come last, in the order of its file.
         List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
         own.forEach(ids::remove);
         ids.addAll(own);
@@ -92,10 +92,7 @@ final class KeyHandlers {
         return answer.keys() == null ? List.of() : answer.keys().ids();
     }
 
-    /**
-     * This node's keys without those that another node lacks which answers now: what they seal can
-     * be opened everywhere.
-     */
+    /** The keys that this node and every reachable node have, so that all of them can decrypt. */
     ClusterKeys shared() {
         LocalKeys own = local.keys();
         if (own.keys().ids().isEmpty()) {
@@ -131,12 +128,12 @@ final class KeyHandlers {
                         + " automatically");
     }
 
-    /** A key for a stream that will be sealed; other nodes can open it, too. */
+    /** Creates the key for an encrypted stream; other nodes can unwrap it too. */
     ClusterSchemas.StreamKey makeStreamKey() {
         return view(StreamKey.create(shared()));
     }
 
-    /** Gives the key of a sealed stream to who reads it. */
+    /** Unwraps the key of an encrypted stream for its reader. */
     ClusterSchemas.StreamKey openStreamKey(ClusterSchemas.OpenStreamKey request, Caller caller) {
         Sealed sealed = sealed(request);
         ClusterKeys own = local.keys().keys();
@@ -181,7 +178,10 @@ final class KeyHandlers {
                 Base64.getEncoder().encodeToString(key.key().reveal()));
     }
 
-    /** Seals everything with the newest key, so that older ones can be removed from the files. */
+    /**
+     * Re-encrypts all secrets with the newest key, so that older keys can be removed from the
+     * files.
+     */
     ClusterSchemas.KeysRotated rotate() {
         LocalKeys own = local.keys();
         KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
@@ -286,8 +286,8 @@ final class KeyHandlers {
     }
 
     /**
-     * Whether it was applied; not if somebody changed the secret meanwhile, or it is gone. Not as a
-     * step of the request: repeated, that would find other steps to take.
+     * Returns false if the secret was changed or deleted concurrently. The command is not a step of
+     * the request, because a retry would have different steps.
      */
     private boolean submit(Command command) {
         try {

@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Links between nodes as the API shows them: what carries them, and which are broken. */
+/** Converts the transport and the failures of links between nodes to API objects. */
 final class LinkViews {
     private LinkViews() {}
 
@@ -26,7 +26,7 @@ final class LinkViews {
                 link.ucxBytes());
     }
 
-    /** All that any of the nodes knows of. */
+    /** The broken links that any node reports. */
     static SortedSet<Link> lost(Collection<NodeSchemas.Local> answers) {
         TreeSet<Link> lost = new TreeSet<>();
         for (NodeSchemas.Local answer : answers) {

@@ -4,10 +4,10 @@ import io.ashlar.common.crypt.ClusterKeys;
 import java.util.Optional;
 
 /**
- * The cluster keys of this node.
+ * This node's cluster keys.
  *
- * @param problem what is wrong with their file, in one line with the remedy; nothing if it is well,
- *     or none is configured
+ * @param problem one line about an invalid key file, with the remedy; empty if the file is valid or
+ *     none is configured
  */
 public record LocalKeys(ClusterKeys keys, Optional<String> problem) {
     public static final LocalKeys NONE = new LocalKeys(ClusterKeys.NONE, Optional.empty());

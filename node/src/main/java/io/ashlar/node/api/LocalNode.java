@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What the interface needs to know of the node that it runs in. Safe for use by any thread. */
+/** The API's access to the node that it runs in. Thread-safe. */
 public interface LocalNode {
     ProcessId self();
 
@@ -30,18 +30,18 @@ public interface LocalNode {
     /** Names of its components that make no progress; normally empty. */
     List<String> stalled();
 
-    /** The consensus engine's term, as far as it has heard. */
+    /** The latest Raft term that this node has seen. */
     long term();
 
-    /** The nodes that vote in the control plane, as far as it has heard. */
+    /** The Raft voters, according to this node's configuration. */
     Set<NodeId> voters();
 
     /** Whether this node votes now. A new voter does so shortly after {@link #voters} names it. */
     boolean canVote();
 
     /**
-     * Takes a node out of the control plane; if it votes, its vote goes to another. Fails with what
-     * came in the way.
+     * Removes a node from the Raft configuration, moving its vote to another node if it has one.
+     * Fails with the reason.
      */
     CompletableFuture<Void> takeOut(NodeId node);
 
@@ -54,51 +54,48 @@ public interface LocalNode {
     List<LocalDevice> devices();
 
     /**
-     * Puts a new device in the place of one that has failed; gives the new one.
+     * Replaces a failed device with an empty one, and returns the new id.
      *
-     * @throws io.ashlar.chunkstore.DeviceException if that is not possible; problem; remedy
+     * @throws io.ashlar.chunkstore.DeviceException with a message of the form "problem; remedy"
      */
     DeviceId replace(DeviceId failed);
 
-    /** From how much of its capacity on a device counts as nearly full, in percent. */
+    /** The usage in percent at which a device counts as nearly full. */
     int nearlyFullPercent();
 
-    /** What hosts' reads and writes wait for at its placement groups. */
+    /** Latency breakdown of host reads and writes in this node's placement groups. */
     StageTimes groupStages();
 
-    /** Whether the process has answered a heartbeat that was sent at most so long ago. */
+    /** Whether the process has answered a heartbeat that was sent within the given time. */
     boolean hasHeartbeat(ProcessId process, Duration within);
 
-    /** Between which nodes links are broken, as far as this one knows. */
+    /** The broken links known to this node. */
     Links links();
 
-    /** What carries its outgoing data streams. */
+    /** The transport of each outgoing data link. */
     List<LinkStatus> dataLinks();
 
-    /** How the scrubs of the groups stand that this node leads. */
+    /** Scrub status of the groups of which this node is primary. */
     List<ScrubStatus> scrubs();
 
-    /** Moves of volumes, and what their fences left. */
+    /** Volume moves and their fence certificates. */
     VolumeMoves moves();
 
-    /** What changes the layers of volumes. */
+    /** Runs changes of a volume's layers. */
     VolumeSnapshots snapshots();
 
     HostFencing fencing();
 
-    /** The placement groups of the whole cluster. */
+    /** Client for the placement groups of the whole cluster. */
     BlockGroups groups();
 
-    /** What writes imports to volumes. */
     ImportWriter importWriter();
 
-    /** Now, by the clock that certificates are dated by. */
+    /** The monotonic clock that dates fence certificates. */
     long clockNanos();
 
-    /** The cluster keys that it has. */
     LocalKeys keys();
 
-    /** How its devices fill, by the samples that it keeps. */
     Growth growth();
 
     /** Health conditions that only this node can see. */

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that change what is wanted of a node: cordon, drain, and their end; removal. */
+/** Requests that cordon, drain, uncordon, replace, configure and remove nodes. */
 final class NodeHandlers {
-    /** For a change of voters, an election included. */
+    /** Covers a change of voters, including an election. */
     private static final int TAKE_OUT_SECONDS_MAX = 12;
 
     private final ControlAccess control;
@@ -29,7 +29,7 @@ final class NodeHandlers {
         this.stamps = stamps;
     }
 
-    /** Sets what is wanted of a node, and shows it as it is then. */
+    /** Sets a node's administrative state, and returns the node. */
     NodeSchemas.Node wish(String text, @Nullable String state) {
         AdminState wish = adminState(state);
         NodeRecord node = ClusterHandlers.named(control.current(), text);
@@ -47,7 +47,7 @@ final class NodeHandlers {
                 "there is no state '" + state + "' of a node", "give ACTIVE, CORDONED or DRAINING");
     }
 
-    /** Drains a node and has another take its place, and shows it as it is then. */
+    /** Drains a node onto its successor, and returns the node. */
     NodeSchemas.Node replace(String text, NodeSchemas.ReplaceNode request) {
         if (request.by() == null) {
             throw ApiException.invalid("'by' is missing", "name the node that takes its place");
@@ -60,7 +60,7 @@ final class NodeHandlers {
         return cluster.node(text);
     }
 
-    /** Sets a node's weight or failure domain, and shows it as it is then. */
+    /** Sets a node's weight or failure domain, and returns the node. */
     NodeSchemas.Node set(String text, NodeSchemas.NodeSettings settings) {
         Integer weight = settings.weight();
         if (weight == null && settings.failureDomain() == null) {
@@ -77,8 +77,8 @@ final class NodeHandlers {
     }
 
     /**
-     * Forgets a node that nothing is on. One that runs would register again at once. It is taken
-     * out of the control plane first: a voter gives its vote to another node.
+     * Removes an empty node. It must be stopped, or it would register again. It leaves the Raft
+     * configuration first; a voter's vote moves to another node.
      */
     void remove(String text) {
         ControlState state = control.current();

@@ -27,16 +27,16 @@ import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in who speaks HTTP/1.0, as nginx does towards what it stands before, and many monitors: the
- * web server knows HTTP/1.1 alone. Such a request is handed on as one of HTTP/1.1 that asks for the
- * end of the connection, which is what HTTP/1.0 means (RFC 9112, appendix C.2.2). And whoever asks
- * for that end gets it with the answer; some read until then.
+ * Adds HTTP/1.0, which nginx uses for upstreams and many monitors use; Helidon supports only
+ * HTTP/1.1. Such a request is rewritten to HTTP/1.1 with {@code Connection: close}, which is
+ * equivalent (RFC 9112, appendix C.2.2). That connection is closed right after the response,
+ * because some clients read until end of stream.
  */
 final class OlderHttp implements ServerConnectionSelector {
     private static final String OLD = " HTTP/1.0";
     private static final String NEW = " HTTP/1.1";
 
-    /** Longer heads go on as they are; the server refuses them. */
+    /** Longer request heads pass unchanged; the server rejects them. */
     private static final int HEAD_BYTES_MAX = 16 << 10;
 
     private final ServerConnectionSelector http =
@@ -87,10 +87,10 @@ final class OlderHttp implements ServerConnectionSelector {
     }
 
     /**
-     * The first bytes of a connection, as the server takes them.
+     * The first bytes of a connection, after rewriting.
      *
-     * @param bytes to begin with
-     * @param left what may follow; the connection ends after it, since its client wants no more
+     * @param bytes passed to the server first
+     * @param left how many more bytes to read before signalling end of stream
      */
     record Beginning(byte[] bytes, long left) {}
 
@@ -130,7 +130,7 @@ final class OlderHttp implements ServerConnectionSelector {
         var out = new ByteArrayOutputStream();
         out.writeBytes(
                 (String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1));
-        out.write(head, at, head.length - at); // what there is of the body
+        out.write(head, at, head.length - at); // the part of the body that has arrived
         return new Beginning(out.toByteArray(), left);
     }
 
@@ -138,7 +138,7 @@ final class OlderHttp implements ServerConnectionSelector {
         return isNamed(line, "connection") && line.toLowerCase(Locale.ROOT).contains("close");
     }
 
-    /** As the head tells; the server refuses what is no number. */
+    /** The Content-Length; the server rejects a malformed one. */
     private static long bodyBytes(List<String> lines) {
         return lines.stream()
                 .filter(line -> isNamed(line, "content-length"))
@@ -153,7 +153,7 @@ final class OlderHttp implements ServerConnectionSelector {
         return line.toLowerCase(Locale.ROOT).startsWith(header + ":");
     }
 
-    /** A connection whose first request may be an old one. */
+    /** A connection whose first request may be HTTP/1.0. */
     private static final class Translated implements ConnectionContext {
         private final ConnectionContext plain;
         private final ClientInput input;
@@ -167,7 +167,7 @@ final class OlderHttp implements ServerConnectionSelector {
             this.reader = DataReader.create(this::next);
         }
 
-        /** Null at the end, which is also that of a request that wants to be the last. */
+        /** Null at end of stream, and after a request with {@code Connection: close}. */
         private byte @Nullable [] next() {
             if (left <= 0) {
                 return null;

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Lists in parts, for who does not want all at once: {@code ?limit=} of them, and where there are
- * more, the header {@code Link} (RFC 8288) with the next part. A part begins after the key of the
- * last item of the former one, so nothing is missed when items come or go meanwhile.
+ * Pagination: {@code ?limit=} sets the page size, and a {@code Link} header (RFC 8288) names the
+ * next page. A page starts after the key of the previous page's last item, so concurrent inserts
+ * and deletes do not make it skip items.
  */
 final class Pages {
     static final int LIMIT_MAX = 10_000;
@@ -20,7 +20,7 @@ final class Pages {
     private Pages() {}
 
     /**
-     * @param key tells items apart; they come by it if a part is asked for
+     * @param key unique per item; pages are sorted by it
      */
     static <T, K extends Comparable<K>> ApiResponse of(
             ApiRequest request, List<T> all, Function<T, K> key, Function<String, K> parse) {

@@ -7,27 +7,27 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 
-/** The other nodes, as far as they answer now. */
+/** Requests to the other nodes' APIs. */
 public interface Peers {
-    /** Asks all of them at the same time, for a second at most. Who does not answer is absent. */
+    /** Queries all nodes in parallel, for at most a second. Nodes that do not reply are omitted. */
     Map<NodeId, NodeSchemas.Local> ask(Collection<NodeRecord> nodes);
 
-    /** Likewise, for what they answer at some path. */
+    /** Like {@link #ask}, for any path. */
     default <T> Map<NodeId, T> get(Collection<NodeRecord> nodes, String path, Class<T> type) {
         return Map.of();
     }
 
     /**
-     * The body that one node answers to a GET.
+     * The body of one node's response to a GET.
      *
-     * @throws ApiException if it does not answer, or with an error
+     * @throws ApiException on an error or without a response
      */
     byte[] download(NodeRecord node, String path, Duration timeout);
 
     /**
-     * Hands a request on to one node, and gives its answer, whatever that is.
+     * Forwards a request to one node, and returns its response, even an error.
      *
-     * @throws ApiException if it does not answer
+     * @throws ApiException without a response
      */
     ApiResponse post(NodeRecord node, String path, Object body, Duration timeout);
 }

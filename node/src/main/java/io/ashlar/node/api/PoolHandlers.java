@@ -31,8 +31,8 @@ final class PoolHandlers {
     }
 
     /**
-     * Creates a pool. Its groups are spread over the nodes as they are now; with fewer failure
-     * domains than replicas they get the others when there are more nodes.
+     * Creates a pool and places its groups on the current nodes. With fewer failure domains than
+     * replicas, the missing replicas are added when more nodes join.
      */
     VolumeSchemas.Pool create(VolumeSchemas.CreatePool request) {
         String name = request.name();
@@ -70,7 +70,7 @@ final class PoolHandlers {
         return named(control.current(), name);
     }
 
-    /** Sets what may change of a pool. */
+    /** Changes a pool's settings. */
     VolumeSchemas.Pool set(String name, VolumeSchemas.PoolSettings wanted) {
         if (wanted.compression() == null) {
             throw ApiException.invalid("'compression' is missing", "give 'lz4' or 'none'");
@@ -81,7 +81,7 @@ final class PoolHandlers {
         return named(control.current(), name);
     }
 
-    /** Deletes a pool in which nothing lies. */
+    /** Deletes an empty pool. */
     void delete(String name) {
         control.submit(new Command.DeletePool(named(control.current(), name).id()));
     }

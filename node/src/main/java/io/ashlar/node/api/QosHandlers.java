@@ -8,7 +8,7 @@ import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.VolumeRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Limits of what hosts may ask of volumes and pools. */
+/** IOPS and bandwidth limits of volumes and pools. */
 final class QosHandlers {
     private final ControlAccess control;
 
@@ -16,7 +16,7 @@ final class QosHandlers {
         this.control = control;
     }
 
-    /** Sets a volume's limits; what is not given is not limited. */
+    /** Sets a volume's limits; an omitted one is unlimited. */
     VolumeSchemas.Qos limitVolume(String name, VolumeSchemas.Qos wanted) {
         VolumeRecord volume = VolumeHandlers.named(control.current(), name);
         QosLimits limits = limits(wanted);

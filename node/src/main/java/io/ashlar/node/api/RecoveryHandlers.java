@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 
-/** Requests about backups of the control state, and about what a recovery holds. */
+/** Requests about backups of the control state, and about volumes held by a recovery. */
 final class RecoveryHandlers {
     private final ControlAccess control;
     private final LocalNode local;

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reservations as operators see them. */
+/** Converts reservations to API objects. */
 final class ReservationViews {
     private ReservationViews() {}
 
-    /** Who keeps everybody from writing; null if nobody does. */
+    /** The initiator port that set write protection; null if it is off. */
     static @Nullable String protector(WriteProtection protection) {
         Nexus actor = protection.actor();
         return protection.isSet() && actor != null ? actor.initiatorPort() : null;
     }
 
-    /** Null if nobody ever registered or reserved. */
+    /** Null if no host has ever registered or reserved. */
     static VolumeSchemas.@Nullable Reservations of(ReservationTable table) {
         if (table.with(WriteProtection.NONE).equals(ReservationTable.EMPTY)) {
             return null;

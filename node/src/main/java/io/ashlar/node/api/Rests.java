@@ -6,24 +6,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Leaves hosts their time while volumes are copied out and in: where they wait, one piece comes
- * after the other, and each is followed by a rest as long as it took. Safe for any thread.
+ * Throttles exports and imports while host I/O is queued: transfers then run one at a time, and
+ * each is followed by a pause of its own duration. Thread-safe.
  */
 final class Rests {
-    /** A piece that has waited for so long goes on beside others: its client waits, too. */
+    /**
+     * After this wait a transfer runs concurrently with others, so that its client does not time
+     * out.
+     */
     private static final long TURN_SECONDS = 2;
 
     private final BooleanSupplier hostsWait;
     private final Semaphore turn = new Semaphore(1, true);
 
     /**
-     * @param hostsWait whether they want the time now
+     * @param hostsWait whether host I/O is queued now
      */
     Rests(BooleanSupplier hostsWait) {
         this.hostsWait = hostsWait;
     }
 
-    /** Copies a piece, at its time. */
+    /** Runs one transfer, with throttling if needed. */
     <T> T between(Supplier<T> piece) {
         boolean isAlone = hostsWait.getAsBoolean() && awaitTurn();
         try {
@@ -53,7 +56,7 @@ final class Rests {
         try {
             TimeUnit.NANOSECONDS.sleep(nanos);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the piece is there all the same
+            Thread.currentThread().interrupt(); // the transfer is complete anyway
         }
     }
 }

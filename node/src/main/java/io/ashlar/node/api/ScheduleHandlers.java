@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** Requests about snapshots that are taken by themselves. */
+/** Requests about snapshot schedules. */
 final class ScheduleHandlers {
     private final ControlAccess control;
 
@@ -51,7 +51,7 @@ final class ScheduleHandlers {
                         .count();
     }
 
-    /** Makes one, or changes it; its first snapshot comes at its next point in time. */
+    /** Creates or replaces a schedule; its first snapshot is taken at the next due time. */
     SnapshotSchemas.Schedule set(String name, SnapshotSchemas.SetSchedule wanted) {
         List<String> volumes = wanted.volumes();
         Long every = wanted.everySeconds();

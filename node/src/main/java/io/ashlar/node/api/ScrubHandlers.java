@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What scrubs have found: every node scrubs the groups that it leads, so the state is what all of
- * them say. That one is wanted is a job.
+ * Reports scrub results. Each node scrubs the groups of which it is primary, so the status combines
+ * all nodes' reports. Scrubs are started as jobs.
  */
 final class ScrubHandlers {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -30,7 +30,7 @@ final class ScrubHandlers {
         this.cluster = cluster;
     }
 
-    /** What this node says of its own scrubs. */
+    /** Summarizes this node's scrubs. */
     static ClusterSchemas.NodeScrub view(List<ScrubStatus> scrubs, ControlState state) {
         int running = 0;
         int waiting = 0;

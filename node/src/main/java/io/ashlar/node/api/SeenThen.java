@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds the newest snapshot of what a volume's hosts saw up to a time. That need not be the newest
- * one that was taken by then: after a rollback hosts saw an older one again, and not what the
- * rollback had kept.
+ * Finds the newest snapshot of the contents that a volume's hosts saw at a given time. That is not
+ * always the newest snapshot taken by then: after a rollback, hosts saw an older snapshot, not the
+ * rollback's safety snapshot.
  */
 final class SeenThen {
     private SeenThen() {}
@@ -37,7 +37,7 @@ final class SeenThen {
         if (wentOn && !isKept) {
             return newest;
         }
-        // A rollback opens the next layer upon those of the snapshot that it shows again.
+        // A rollback starts the next layer on top of the layers of its target snapshot.
         if (!wentOn && after.getFirst().first() == newest.layer() + 1 && after.size() > 1) {
             SnapshotRecord again = volume.layers().snapshots().get(after.get(1).last());
             if (again != null && has(after.get(1), volume, again.layer())) {
@@ -63,7 +63,7 @@ final class SeenThen {
                         + "'");
     }
 
-    /** The layers that hosts saw when the next snapshot was taken, or see now; newest first. */
+    /** The layers of the next snapshot, or the current ones if there is none; newest first. */
     private static List<LayerSpan> after(VolumeRecord volume, SnapshotRecord snapshot) {
         Map<Long, SnapshotRecord> later = volume.layers().snapshots().tailMap(snapshot.layer() + 1);
         return later.isEmpty()

@@ -19,7 +19,7 @@ final class SettingsHandlers {
         return view(control.current());
     }
 
-    /** Changes those that are given. */
+    /** Changes the settings that the request names. */
     ClusterSchemas.Settings change(ClusterSchemas.Settings request) {
         ControlState state = control.current();
         ClusterSettings present = state.settings();

@@ -17,11 +17,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Volumes that are made smaller (ADR 20). Where data is not to be discarded, what the volume shows
- * is frozen and looked through for some beyond the new end; and a snapshot keeps what it showed,
- * until it is certain that nobody wrote there meanwhile. The first one is a copy point, which goes
- * by itself should this node end; and no part of the request, so that one that was refused has
- * changed nothing, and is judged anew.
+ * Shrinks volumes (ADR 20). Unless data may be discarded, the contents are frozen and scanned for
+ * data beyond the new end, and a snapshot keeps the old contents until it is certain that no host
+ * wrote there during the scan. The frozen image is a copy point, which expires if this node dies.
+ * It is not a step of the request, so a rejected request has changed nothing and its retry is
+ * evaluated again.
  */
 final class Shrinking {
     private static final DateTimeFormatter TIME =
@@ -47,7 +47,7 @@ final class Shrinking {
         this.contents = contents;
     }
 
-    /** Gives a volume another size; a smaller one only if that is asked for. */
+    /** Resizes a volume; shrinking must be requested explicitly. */
     VolumeSchemas.Volume resize(String name, VolumeSchemas.ResizeVolume request) {
         boolean shrinks = Boolean.TRUE.equals(request.shrink());
         boolean discards = Boolean.TRUE.equals(request.discardData());
@@ -134,7 +134,7 @@ final class Shrinking {
                                 + keep
                                 + "', or delete that snapshot");
             }
-            // Whatever the time: it has been made smaller.
+            // Ignores the request's deadline: the volume has already shrunk.
             control.submitPlain(new Command.DeleteSnapshot(volume.id(), kept.layer()));
         } finally {
             control.submitPlain(new Command.EndCopyPoint(volume.id(), looked.layer(), false));

@@ -30,11 +30,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What snapshots contain, and where they differ. Any node answers, from the placement groups
- * themselves; a page or a piece at a time, so that no volume is too large.
+ * Reads the data of snapshots and their differences. Any node serves this from the placement
+ * groups, one page or piece per request, so the volume's size does not matter.
  */
 final class SnapshotContents {
-    /** Most data of one answer, in bytes. */
+    /** Maximum data bytes per response. */
     static final int PIECE_BYTES_MAX = Sizes.PAYLOAD_BYTES_MAX;
 
     /** Header with the CRC-32C of a piece, eight hexadecimal digits. */
@@ -45,12 +45,10 @@ final class SnapshotContents {
     private static final int EXTENTS_MAX = 10_000;
     private static final int TIMEOUT_SECONDS = 30;
 
-    /** How long one request looks for data; its client still waits for the answer then. */
+    /** How long one request scans for data; below the client's timeout. */
     private static final Duration LOOK_MAX = Duration.ofSeconds(10);
 
-    /**
-     * Answers are taken by whichever thread has them; all they do is to wake the one that asked.
-     */
+    /** Runs callbacks on the calling thread; they only wake the waiting handler. */
     private static final Shard ANY_THREAD =
             new Shard() {
                 @Override
@@ -70,10 +68,10 @@ final class SnapshotContents {
             };
 
     /**
-     * What a volume showed at some time.
+     * A volume's contents at some time.
      *
-     * @param layer the newest one
-     * @param bytes the volume's size then
+     * @param layer the newest layer
+     * @param bytes the volume's size at that time
      */
     private record Found(VolumeRecord volume, long layer, long bytes) {
         ChunkId chunk(long index) {
@@ -98,7 +96,7 @@ final class SnapshotContents {
         return new Found(record, snapshot.layer(), snapshot.bytes());
     }
 
-    /** A copy that takes long names snapshots by their ids: names may be given to others. */
+    /** Long exports name snapshots by id, because a name can be reused. */
     private static Optional<SnapshotRecord> byId(
             ControlState state, VolumeRecord volume, String id) {
         return volume.layers().snapshots().values().stream()
@@ -107,9 +105,9 @@ final class SnapshotContents {
                 .findFirst();
     }
 
-    // ---- where it differs
+    // ---- extents
 
-    /** One page of what is there, or of what differs from another snapshot. */
+    /** One page of allocated extents, or of differences from another snapshot. */
     SnapshotSchemas.Extents extents(String volume, String name, ApiRequest request) {
         ControlState state = control.current();
         Found found = find(state, volume, name);
@@ -121,10 +119,10 @@ final class SnapshotContents {
     }
 
     /**
-     * Where a volume shows something else than one of its snapshots; nobody may write to it.
+     * Where a volume differs from one of its snapshots. No host may be writing to it.
      *
-     * @param layer the snapshot's newest one
-     * @param offset where to begin
+     * @param layer the snapshot's newest layer
+     * @param offset where to start
      */
     SnapshotSchemas.Extents sinceBase(
             ControlState state, VolumeRecord volume, long layer, long offset) {
@@ -133,7 +131,7 @@ final class SnapshotContents {
     }
 
     /**
-     * Whether two snapshots of a volume may differ from a place on.
+     * Whether two snapshots of a volume may differ at or after an offset.
      *
      * @param offset in bytes
      */
@@ -156,7 +154,7 @@ final class SnapshotContents {
     }
 
     /**
-     * Where a snapshot has data from a place on, and no zeros; null if nowhere.
+     * The first non-zero data of a snapshot at or after an offset; null if there is none.
      *
      * @param offset in bytes
      */
@@ -228,7 +226,7 @@ final class SnapshotContents {
         return extents.page(page.end());
     }
 
-    /** How much of a volume is not free, in one part of it; of a first layer, whole chunks. */
+    /** Allocated space in one page of a volume; chunks of the first layer count in full. */
     SnapshotSchemas.SpacePart usedSpace(String volume, ApiRequest request) {
         ControlState state = control.current();
         VolumeRecord record = VolumeHandlers.named(state, volume);
@@ -241,7 +239,7 @@ final class SnapshotContents {
                         new PgRequest.ListChanges(pg, now.chunk(chunk), count, Optional.empty()));
     }
 
-    /** How much only this snapshot shows, in one part of the volume. */
+    /** Space that only this snapshot references, in one page of the volume. */
     SnapshotSchemas.SpacePart ownSpace(String volume, String name, ApiRequest request) {
         ControlState state = control.current();
         Found found = find(state, volume, name);
@@ -268,15 +266,15 @@ final class SnapshotContents {
     }
 
     /**
-     * What the groups told of some chunks.
+     * The groups' replies for a range of chunks.
      *
-     * @param end how far in the volume, in bytes
+     * @param end the byte offset up to which they are complete
      */
     private record Page(SortedMap<Long, ChunkChanges> chunks, long end) {}
 
     /**
-     * Asks all groups in parallel for their next allocated chunks. The page ends where the first of
-     * them had to stop.
+     * Asks all groups in parallel for their next allocated chunks. The page ends where the shortest
+     * reply ends.
      */
     private Page look(ControlState state, Found found, long offset, Question question) {
         VolumeRecord volume = found.volume();
@@ -299,9 +297,9 @@ final class SnapshotContents {
         return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
     }
 
-    // ---- what it contains
+    // ---- data
 
-    /** A piece of a snapshot's contents; nothing (204) if it reads as zeros. */
+    /** A piece of a snapshot's data; 204 if it is all zeros. */
     ApiResponse data(String volume, String name, ApiRequest request) {
         ControlState near = control.newest();
         boolean isKnown =
@@ -338,7 +336,7 @@ final class SnapshotContents {
         for (CompletableFuture<PgReply> each : asked) {
             PgReply.Done part = done(await(each));
             for (int block : part.checksums()) {
-                // Those with which the data came into the cluster, so that they cover all its way.
+                // Combine the stored checksums, so that the check is end to end.
                 checksum = Crc32c.combine(checksum, block, Sizes.BLOCK_BYTES);
             }
             isZero = isZero && part.data().isZero();
@@ -354,7 +352,7 @@ final class SnapshotContents {
                         Map.of(CHECKSUM_HEADER, String.format(Locale.ROOT, "%08x", checksum)));
     }
 
-    // ---- the groups
+    // ---- placement group requests
 
     private CompletableFuture<PgReply> ask(PgRequest request) {
         var done = new CompletableFuture<PgReply>();

@@ -30,7 +30,7 @@ final class SnapshotHandlers {
             DateTimeFormatter.ofPattern("'" + SAFETY_PREFIX + "'yyyyMMdd-HHmmss.SSS", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
 
-    /** A snapshot, and where it was found. */
+    /** A snapshot with its volume and the state that it was read from. */
     private record Found(ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
         SnapshotSchemas.Snapshot view() {
             return SnapshotHandlers.view(state, volume, snapshot);
@@ -80,8 +80,8 @@ final class SnapshotHandlers {
     }
 
     /**
-     * The same forever, and nobody else's: neither volumes' ids nor layers are used again. One that
-     * was imported has the id that it came with.
+     * Stable and unique, because volume ids and layers are never reused. An imported snapshot keeps
+     * its original id.
      */
     static UUID snapshotId(ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
         Optional<UUID> origin = state.imports().origin(volume.id(), snapshot.layer());
@@ -114,7 +114,7 @@ final class SnapshotHandlers {
                                 "list them with 'ashlar snapshot list " + volume.name() + "'"));
     }
 
-    /** Takes one of each volume that is named, all at one point in time. */
+    /** Snapshots all named volumes atomically. */
     List<SnapshotSchemas.Snapshot> create(SnapshotSchemas.CreateSnapshot request) {
         String name = request.name();
         if (name == null || request.volumes() == null || request.volumes().isEmpty()) {
@@ -134,7 +134,7 @@ final class SnapshotHandlers {
         long millis = System.currentTimeMillis();
         ControlState made = change(of, held -> Command.TakeSnapshots.at(held, name, millis));
         if (!haveTheirNames(made, of)) {
-            // Renamed by way of another node just before, which was not known here yet.
+            // The local view missed a rename through another node.
             of.forEach(volume -> delete(made, volume.id(), name));
             throw new ApiException(
                     409,
@@ -163,7 +163,7 @@ final class SnapshotHandlers {
         }
     }
 
-    /** Has the volumes' owners hold while their layers change; gives what it looks like then. */
+    /** Changes the volumes' layers while their owners hold I/O; returns the resulting state. */
     ControlState change(
             List<VolumeRecord> of, Function<SortedMap<VolumeId, Long>, Command> command) {
         if (ChangeRequest.isTrialNow()) {
@@ -179,7 +179,10 @@ final class SnapshotHandlers {
                                 .change(ids, command.andThen(asked), Runnable::run, done)));
     }
 
-    /** The same as no part of the request: a repeat does it anew, and it is not told of. */
+    /**
+     * Like {@link #change}, but not as a step of the request: it is not audited, and a retry
+     * repeats it.
+     */
     ControlState changeAside(
             VolumeRecord volume, Function<SortedMap<VolumeId, Long>, Command> command) {
         return after(
@@ -193,7 +196,7 @@ final class SnapshotHandlers {
         return state.index() >= applied.index() ? state : control.current();
     }
 
-    /** Renames one, or protects it, or takes that back. */
+    /** Renames a snapshot, or changes its protection. */
     SnapshotSchemas.Snapshot change(
             String volume, String name, SnapshotSchemas.ChangeSnapshot request) {
         Found found = find(volume, name);
@@ -207,13 +210,13 @@ final class SnapshotHandlers {
         return show(volume, request.name() == null ? name : request.name());
     }
 
-    /** Deletes one; its data goes by and by. */
+    /** Deletes a snapshot; its space is reclaimed in the background. */
     void delete(String volume, String name) {
         Found found = find(volume, name);
         control.submit(new Command.DeleteSnapshot(found.volume().id(), found.snapshot().layer()));
     }
 
-    /** Makes a volume show a snapshot again; gives the one that keeps what it showed until now. */
+    /** Rolls a volume back; returns the safety snapshot of its former contents. */
     SnapshotSchemas.Snapshot rollBack(
             String volume, String name, SnapshotSchemas.RollBack request) {
         Found found = find(volume, name);
@@ -237,7 +240,7 @@ final class SnapshotHandlers {
         return in(after, volume, keep).view();
     }
 
-    /** Makes a volume show the newest snapshot of what its hosts saw up to a time. */
+    /** Rolls a volume back to the newest snapshot of what its hosts saw at a given time. */
     SnapshotSchemas.Rewound rewind(String name, SnapshotSchemas.Rewind request) {
         Instant to;
         try {
@@ -254,7 +257,7 @@ final class SnapshotHandlers {
                 newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);
     }
 
-    /** Makes a volume that shows a snapshot, and can be written at once. */
+    /** Creates a writable clone of a snapshot. */
     VolumeSchemas.Volume clone(String volume, String name, SnapshotSchemas.CloneVolume request) {
         String wanted = request.name();
         if (wanted == null) {

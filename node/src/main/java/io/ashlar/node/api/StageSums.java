@@ -10,17 +10,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Sums of {@link StageTimes}, of one node or of several, and what follows from them: each span lies
- * within the one before, so the difference of their means is what was spent there.
+ * Sums of {@link StageTimes} from one or more nodes. Each span is nested in the previous one, so
+ * the difference of their means is the time spent in that stage.
  *
- * @param sums none, or as many as {@link StageTimes#sample} gives
+ * @param sums empty, or as many as {@link StageTimes#sample} returns
  */
 record StageSums(List<Long> sums) {
     static final StageSums NONE = new StageSums(List.of());
 
     private static final double NANOS_PER_MILLI = 1e6;
 
-    /** What one node has added between two answers of the same process. */
+    /** The difference between two samples from the same process. */
     static SortedMap<VolumeId, StageSums> between(
             StatisticsSchemas.OwnerCounts then, StatisticsSchemas.OwnerCounts now) {
         SortedMap<VolumeId, StageSums> added = new TreeMap<>();
@@ -33,7 +33,7 @@ record StageSums(List<Long> sums) {
         return added;
     }
 
-    /** Both together. */
+    /** Adds two sets of sums, by volume. */
     static SortedMap<VolumeId, List<Long>> joined(
             SortedMap<VolumeId, List<Long>> some, SortedMap<VolumeId, List<Long>> others) {
         SortedMap<VolumeId, List<Long>> joined = new TreeMap<>(some);
@@ -62,7 +62,7 @@ record StageSums(List<Long> sums) {
         return index < sums.size() ? sums.get(index) : 0;
     }
 
-    /** What reads, or writes, waited for. */
+    /** The latency breakdown of reads or of writes. */
     StatisticsSchemas.Stages of(boolean isRead) {
         double ingress = millis(Span.INGRESS, isRead);
         double owner = millis(Span.OWNER, isRead);
@@ -87,7 +87,7 @@ record StageSums(List<Long> sums) {
         return count <= 0 ? 0 : at(index + 1) / NANOS_PER_MILLI / count;
     }
 
-    /** Never below 0: nodes are asked at moments of their own. */
+    /** Clamped to 0, because nodes are sampled at slightly different times. */
     private static double rounded(double millis) {
         return Math.round(Math.max(0, millis) * 1000) / 1000.0;
     }

@@ -2,7 +2,7 @@ package io.ashlar.node.api;
 
 import io.ashlar.metadata.state.JobStamp;
 
-/** Says in jobs that an operator asked this node, and when. */
+/** Stamps a job change with this node and the time, as an operator's request. */
 record Stamps(LocalNode local) {
     JobStamp now() {
         return new JobStamp(local.self().node(), System.currentTimeMillis(), true);

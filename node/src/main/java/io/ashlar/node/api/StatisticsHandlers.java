@@ -21,25 +21,25 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What hosts do, as owners have counted it. Nothing is kept for this: all nodes are asked twice,
- * and the difference is the answer.
+ * I/O statistics, as counted by volume owners. No history is stored: all nodes are sampled twice,
+ * and the response is the difference.
  */
 final class StatisticsHandlers {
     private static final int SECONDS_MAX = 30;
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** What the thread of a request does between two questions. */
+    /** The wait between the two samples. */
     interface Pause {
         void take(Duration time) throws InterruptedException;
     }
 
     /**
-     * What one process has counted.
+     * One process's counters.
      *
-     * @param seconds between its two answers
-     * @param total since it was started
-     * @param recent between its two answers; empty if only one came of it
+     * @param seconds between its two samples
+     * @param total since it started
+     * @param recent between its two samples; empty if there is only one
      * @param stages likewise
      */
     private record Counted(
@@ -64,7 +64,7 @@ final class StatisticsHandlers {
         this.pause = pause;
     }
 
-    /** All volumes, and the nodes as their owners. */
+    /** Statistics of all volumes, and of each node as an owner. */
     StatisticsSchemas.Activity all(ApiRequest request) {
         int seconds = seconds(request);
         SortedMap<NodeId, Counted> counted = measure(seconds);
@@ -167,7 +167,7 @@ final class StatisticsHandlers {
         return answers;
     }
 
-    /** What this process has counted. */
+    /** This process's counters. */
     StatisticsSchemas.OwnerCounts local() {
         SortedMap<VolumeId, IoSample> owned = local.moves().statistics();
         Set<VolumeId> known = control.newest().volumes().keySet();
@@ -228,7 +228,7 @@ final class StatisticsHandlers {
         return samples;
     }
 
-    /** Sums over volumes or nodes; each node has measured for a time of its own. */
+    /** Sums over volumes or nodes; each node has its own sampling interval. */
     private static final class Totals {
         private final Map<IoKind, Double> perSecond = new EnumMap<>(IoKind.class);
         private final Map<IoKind, Double> bytesPerSecond = new EnumMap<>(IoKind.class);

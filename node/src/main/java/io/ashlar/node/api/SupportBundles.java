@@ -146,7 +146,7 @@ final class SupportBundles {
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** The answer of this node's API, from its view as it is; an error's body if it fails. */
+    /** This node's API response from its local view, or the error body. */
     private String read(String resource) {
         Map<String, String> query = resource.equals("audit") ? Map.of("limit", "4096") : Map.of();
         var request = new ApiRequest("GET", "/v1/" + resource, query, new byte[0]);

@@ -104,7 +104,7 @@ final class TokenHandlers {
             try {
                 control.submitPlain(revocation(left.getFirst(), spared));
             } catch (ApiException e) {
-                if (e.status() != 404) { // 404: somebody else has just revoked it
+                if (e.status() != 404) { // 404: it was revoked concurrently
                     throw e;
                 }
             }

@@ -46,7 +46,7 @@ final class TrashHandlers {
                 until.truncatedTo(ChronoUnit.SECONDS).toString());
     }
 
-    /** Takes a volume out of the trash and shows it. */
+    /** Restores a volume from the trash, and returns it. */
     VolumeSchemas.Volume restore(String which, VolumeSchemas.RestoreVolume request) {
         VolumeRecord volume = one(which);
         String name = request.name() == null ? volume.name() : request.name();
@@ -54,7 +54,7 @@ final class TrashHandlers {
         return volumes.show(name);
     }
 
-    /** Deletes one for good. */
+    /** Deletes a trashed volume permanently. */
     void purge(String which) {
         VolumeRecord volume = one(which);
         control.submit(
@@ -63,8 +63,8 @@ final class TrashHandlers {
     }
 
     /**
-     * By id or by name. Several may have the same name here, or one another's id as its name: no
-     * name begins with {@value #ID}, so that tells the id.
+     * Finds a trashed volume by id or name. Names may repeat or look like ids; the prefix {@value
+     * #ID}, which no name can have, selects an id.
      */
     private VolumeRecord one(String which) {
         List<VolumeRecord> all = trashed(control.current());

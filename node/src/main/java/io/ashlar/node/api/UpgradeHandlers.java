@@ -15,7 +15,7 @@ final class UpgradeHandlers {
         this.cluster = cluster;
     }
 
-    /** Answers without a leader too. */
+    /** Works without a leader. */
     UpgradeSchemas.Upgrade show() {
         ControlState state = control.newestKnown();
         return new UpgradeSchemas.Upgrade(

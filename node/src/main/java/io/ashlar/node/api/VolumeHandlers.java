@@ -55,7 +55,7 @@ final class VolumeHandlers {
         this.random = random;
     }
 
-    /** All volumes, or those that have the labels that the request names. */
+    /** All volumes, or those with the requested labels. */
     List<VolumeSchemas.Volume> list(ApiRequest request) {
         List<VolumeSchemas.Volume> all = cluster.views(control.current()).volumes();
         String labels = request.query("label");
@@ -150,7 +150,7 @@ final class VolumeHandlers {
         return name;
     }
 
-    /** The size that a request gives in one of both ways. */
+    /** The requested size, given either as text or in bytes. */
     static long bytes(@Nullable String size, @Nullable Long given) {
         if ((size == null) == (given == null)) {
             throw ApiException.invalid(
@@ -194,7 +194,7 @@ final class VolumeHandlers {
                                         "list the pools with 'ashlar pool list'"));
     }
 
-    /** The node with the fewest volumes among those that are fit, or among all if none is. */
+    /** Picks the node with the fewest volumes, preferring healthy nodes. */
     ProcessId owner(ControlState state) {
         HealthRules health = new HealthRules(state, cluster.answers(state));
         Comparator<NodeRecord> byLoad =
@@ -217,14 +217,17 @@ final class VolumeHandlers {
         return state.volumes().values().stream().filter(v -> v.owner().node().equals(node)).count();
     }
 
-    /** Makes a volume larger; hosts are told (2A/09). With the size that it has it does nothing. */
+    /** Grows a volume; hosts get a unit attention (2A/09). The current size is a no-op. */
     VolumeSchemas.Volume resize(String name, VolumeSchemas.ResizeVolume request) {
         long bytes = bytes(request.size(), request.bytes());
         change(name, v -> new Command.GrowVolume(v.id(), v.bytes(), bytes));
         return show(name);
     }
 
-    /** Puts a volume into the trash; or deletes it, if that is asked for or there is no trash. */
+    /**
+     * Moves a volume to the trash, or deletes it permanently on request or if the trash is
+     * disabled.
+     */
     void delete(String name, boolean now) {
         ControlState state = control.current();
         if (!now && !state.settings().trash().isZero()) {
@@ -253,7 +256,7 @@ final class VolumeHandlers {
                 .map(VolumeRecord::id);
     }
 
-    /** Gives a volume another name; hosts notice nothing. */
+    /** Renames a volume; hosts are not affected. */
     VolumeSchemas.Volume rename(String name, VolumeSchemas.RenameVolume request) {
         String wanted = request.name();
         if (wanted == null) {
@@ -283,12 +286,12 @@ final class VolumeHandlers {
         return show(name);
     }
 
-    /** Removes all registrations and the reservation, whoever holds it; hosts are told. */
+    /** Removes all registrations and the reservation; hosts are notified. */
     void clearReservations(String name) {
         change(name, new ReservationChange.Erase());
     }
 
-    /** Lets hosts write again, whichever of them has ended that; they are told. */
+    /** Clears the write protection that any host has set; hosts are notified. */
     void clearProtection(String name) {
         change(name, new ReservationChange.Unprotect(false));
     }
@@ -297,7 +300,7 @@ final class VolumeHandlers {
         change(name, v -> new Command.ChangeReservations(v.id(), v.accessEpoch(), change));
     }
 
-    /** Its owner may change meanwhile: then once more, at the new epoch. */
+    /** Retries at the new access epoch if the owner changes concurrently. */
     void change(String name, Function<VolumeRecord, Command> command) {
         VolumeRecord volume = named(control.current(), name);
         for (int attempt = 1; ; attempt++) {
@@ -317,7 +320,7 @@ final class VolumeHandlers {
         }
     }
 
-    /** Views without asking the nodes, for what does not show health. */
+    /** Views that need no health data, and so query no nodes. */
     static ClusterViews plain(ControlState state) {
         return new ClusterViews(state, Map.of(), Set.of());
     }

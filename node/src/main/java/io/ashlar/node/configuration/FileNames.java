@@ -3,17 +3,15 @@ package io.ashlar.node.configuration;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
-/** Names of files as people give them. */
+/** Parses file names from users. */
 public final class FileNames {
-    /** What Java makes of bytes that are no letters in the process's locale. */
+    /** Java's replacement for bytes that the process's locale cannot decode. */
     private static final char UNREADABLE = '\uFFFD';
 
     private FileNames() {}
 
     /**
-     * The file of that name.
-     *
-     * @throws IllegalArgumentException if this process cannot open it; says what to do
+     * @throws IllegalArgumentException with a remedy, if this process cannot represent the name
      */
     public static Path parse(String name) {
         if (name.indexOf('\0') >= 0) {
@@ -24,7 +22,7 @@ public final class FileNames {
                 return Path.of(name);
             }
         } catch (InvalidPathException e) {
-            // answered below
+            // reported below
         }
         throw new IllegalArgumentException(
                 "'"

@@ -5,8 +5,8 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * An IP address and a TCP port. Names are not resolved: an address that others are told must not
- * depend on anybody's resolver.
+ * An IP address and a TCP port. Names are not resolved: an advertised address must not depend on
+ * DNS.
  *
  * @param host IP address as text, IPv6 without brackets
  * @param port 1 to 65535

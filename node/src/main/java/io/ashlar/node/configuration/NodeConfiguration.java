@@ -14,23 +14,21 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What an operator says about a node. {@link ConfigurationFile} reads it; every value in it has
- * been checked.
+ * A node's validated configuration, as read by {@link ConfigurationFile}.
  *
- * @param file where it was read
- * @param cluster identity of the cluster
+ * @param file the source file
+ * @param cluster the cluster's id
  * @param node this node
- * @param failureDomain label of rack or host
- * @param addresses where it listens, which is what others are told
- * @param voters the nodes that vote, this one among them or not
- * @param bootstrap whether this node may found the cluster, together with the other voters
- * @param metadataDirectory the node's identity and the control state's log
- * @param dataDirectories one for each device
- * @param keyFile the cluster keys, without which nothing is encrypted; it need not be there
- * @param pool what the first pool is like
- * @param log where and how much is logged
- * @param limits of memory and space
- * @param deviceQueue in which order requests go to the disks
+ * @param failureDomain label of the rack or host
+ * @param addresses listen addresses, which are also advertised
+ * @param voters the initial Raft voters; they need not include this node
+ * @param bootstrap whether this node may bootstrap the cluster with the other voters
+ * @param metadataDirectory holds the node's identity and the Raft log
+ * @param dataDirectories one per device
+ * @param keyFile the cluster keys, required for encryption; the file may be missing
+ * @param pool settings of the first pool
+ * @param limits memory and space limits
+ * @param deviceQueue the I/O scheduling policy for the disks
  * @param security whether nodes and the API authenticate
  * @param ucx empty if the node uses TCP only
  */
@@ -62,7 +60,7 @@ public record NodeConfiguration(
         dataDirectories = List.copyOf(dataDirectories);
     }
 
-    /** For the device in one of its data directories. */
+    /** The configuration of the device in one data directory. */
     public DeviceConfig device(Path path, Clock clock) {
         return DeviceConfig.of(path, cluster, node, clock)
                 .withNativeDirectory(metadataDirectory.resolve("native"))
@@ -89,7 +87,7 @@ public record NodeConfiguration(
             iscsi = List.copyOf(iscsi);
         }
 
-        /** As the control state has them. */
+        /** The addresses as recorded in the control state. */
         public NodeRecord.Addresses advertised() {
             return new NodeRecord.Addresses(
                     texts(iscsi),
@@ -127,10 +125,10 @@ public record NodeConfiguration(
     }
 
     /**
-     * Where hosts reach it by NVMe.
+     * The NVMe/TCP listen addresses.
      *
-     * @param queues its portals, for commands; discovery is answered there, too
-     * @param discovery where hosts ask that know no port
+     * @param queues the I/O portals, which also serve discovery
+     * @param discovery the discovery-only portals, by default on the well-known port
      */
     public record Nvme(List<HostPort> queues, List<HostPort> discovery) {
         public Nvme {
@@ -139,16 +137,15 @@ public record NodeConfiguration(
         }
     }
 
-    /** A voting node and the address of its consensus engine. */
+    /** A voter and its Raft address. */
     public record Voter(NodeId node, HostPort raft) {}
 
     /**
-     * The pool {@code default}, made when the cluster is founded.
+     * The pool {@code default}, created at bootstrap.
      *
      * @param placementGroups a power of two
-     * @param replicas wanted copies; fewer if the cluster has fewer nodes
-     * @param inSyncMin below it a group takes no writes
-     * @param compression of what is written
+     * @param replicas the target; groups have fewer while the cluster has fewer nodes
+     * @param inSyncMin a group with fewer in-sync replicas rejects writes
      */
     public record FirstPool(
             int placementGroups, int replicas, int inSyncMin, Compression compression) {}
@@ -162,15 +159,13 @@ public record NodeConfiguration(
     public record Log(Path file, String level) {}
 
     /**
-     * Limits.
+     * Memory and space limits.
      *
-     * @param deviceBytes most that a device may take; {@link Long#MAX_VALUE} for the whole file
-     *     system
-     * @param deviceReserveBytes room that stays free on a device
-     * @param memtableBytes memory of a device for writes that are on their way to its files
-     * @param blockCacheBytes memory of a device for indexes and filters
-     * @param deviceNearlyFullPercent from which part of its capacity on a device is told to be
-     *     nearly full
+     * @param deviceBytes maximum size of a device; {@link Long#MAX_VALUE} for the whole file system
+     * @param deviceReserveBytes space that stays free on a device
+     * @param memtableBytes RocksDB memtable size per device
+     * @param blockCacheBytes RocksDB block cache size per device
+     * @param deviceNearlyFullPercent the usage at which a device is reported as nearly full
      */
     public record Limits(
             long deviceBytes,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One mapping of the configuration file. It knows its place, so that every complaint names file and
- * key, and which keys were asked for, so that a misspelt one is found.
+ * One YAML mapping of the configuration file. It tracks its path, so that errors name the file and
+ * key, and the keys that were read, so that misspelt ones are detected.
  */
 final class Section {
     private final Path file;
@@ -36,7 +36,7 @@ final class Section {
         return path.isEmpty() ? key : key.isEmpty() ? path : path + "." + key;
     }
 
-    /** Whether the key is there with a value. */
+    /** Whether the key is present and not null. */
     boolean has(String key) {
         known.add(key);
         JsonNode value = node.get(key);
@@ -94,12 +94,12 @@ final class Section {
         return sections;
     }
 
-    /** A text, as {@code parse} reads it. Its complaint is completed with file and key. */
+    /** Parses a scalar; errors from {@code parse} get the file and key added. */
     <T> T text(String key, String form, Function<String, T> parse) {
         return parsed(key, required(key, form), form, parse);
     }
 
-    /** One text, or a list of 1 to {@code max} texts. */
+    /** One scalar, or a list of 1 to {@code max} scalars. */
     <T> List<T> texts(String key, String form, int max, Function<String, T> parse) {
         if (!required(key, form).isArray()) {
             return List.of(text(key, form, parse));
@@ -126,15 +126,15 @@ final class Section {
         }
     }
 
-    /** As {@link #text}, with a value to take when it is absent. */
+    /** Like {@link #text}, with a default. */
     <T> T text(String key, String form, Function<String, T> parse, T absent) {
         return has(key) ? text(key, form, parse) : absent;
     }
 
-    /** A whole number in a range. */
+    /** An integer in a range. */
     int integer(String key, int min, int max) {
         JsonNode value = required(key, "a whole number, " + min + " to " + max);
-        // Also in quotes, as a template or a spreadsheet may write it.
+        // Quoted numbers are accepted, because templates and spreadsheets produce them.
         String text = value.isValueNode() ? value.asString().strip() : "";
         boolean isWhole = text.matches("-?[0-9]{1,18}");
         if (!isWhole || Long.parseLong(text) < min || Long.parseLong(text) > max) {
@@ -168,7 +168,7 @@ final class Section {
         };
     }
 
-    /** Refuses keys that nobody asked for. Call it when everything has been read. */
+    /** Rejects unknown keys. Call it after all keys have been read. */
     void end() {
         for (String key : node.propertyNames()) {
             if (!known.contains(key)) {

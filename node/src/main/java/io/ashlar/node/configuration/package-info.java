@@ -1,4 +1,4 @@
-/** The node's configuration file: what may stand in it, and what to say when it is wrong. */
+/** Parses and validates the node's configuration file. */
 @NullMarked
 package io.ashlar.node.configuration;
 

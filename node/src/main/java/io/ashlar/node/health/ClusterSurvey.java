@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * What one node knows about the cluster at one time: the input of the health checks.
+ * One node's snapshot of the cluster's status: the input of the health checks.
  *
  * @param self the node that has collected it
  * @param isInTouch whether that node is in contact with a Raft leader

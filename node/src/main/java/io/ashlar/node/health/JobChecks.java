@@ -41,7 +41,7 @@ final class JobChecks {
         }
     }
 
-    /** Not if it failed long ago, its volume is gone, or it was started again. */
+    /** False if the job failed long ago, its volume is gone, or it was restarted. */
     private static boolean stillMatters(ClusterSurvey survey, Job failed) {
         Instant now = Instant.ofEpochMilli(survey.nowMillis());
         return failed.ended() != null

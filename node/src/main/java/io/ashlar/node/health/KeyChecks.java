@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Cluster keys: which node lacks one, and what it cannot decrypt. */
+/** Detects nodes that lack a cluster key, and counts what they cannot decrypt. */
 final class KeyChecks {
-    /** What is encrypted with one key. */
+    /** The number of volumes and hosts that are encrypted with one key. */
     private record Users(int volumes, int hosts) {
         Users plus(Users other) {
             return new Users(volumes + other.volumes, hosts + other.hosts);

@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Nodes, as seen from outside. */
+/** Checks each node's reachability, stalls, drain progress and clock. */
 final class NodeChecks {
     private static final long SKEW_MILLIS_MAX = 10_000;
 
@@ -84,7 +84,10 @@ final class NodeChecks {
         }
     }
 
-    /** Compares each clock with the median, so that it does not matter whose clock is wrong. */
+    /**
+     * Compares each clock with the median, so that a wrong local clock does not implicate the
+     * others.
+     */
     private static void checkClocks(ClusterSurvey survey, Consumer<Condition> raise) {
         SortedMap<NodeId, Long> offsets = new TreeMap<>();
         survey.answers()

@@ -5,7 +5,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.function.Consumer;
 
-/** What a recovery has left to an administrator. */
+/** Reports held volumes and an unfinished recovery. */
 final class RecoveryChecks {
     private RecoveryChecks() {}
 

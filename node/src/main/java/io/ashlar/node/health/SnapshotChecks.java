@@ -8,7 +8,7 @@ import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.function.Consumer;
 
-/** Snapshot limits, and schedules that do not deliver. */
+/** Checks snapshot limits, and schedules that are late or skip volumes. */
 final class SnapshotChecks {
     private static final long LATE_MILLIS = 60_000;
     private static final String DELETE_SOME =

@@ -2,7 +2,9 @@ package io.ashlar.node.health;
 
 import java.util.regex.Pattern;
 
-/** What conditions are about: {@code cluster}, or a kind and a name, such as {@code node/2}. */
+/**
+ * The subjects of health conditions: {@code cluster}, or a kind and a name, such as {@code node/2}.
+ */
 public final class Subjects {
     public static final String CLUSTER = "cluster";
 

@@ -7,8 +7,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * The identity of this boot of the host's kernel. When it is another one than at the last start,
- * whatever was not on stable storage is gone.
+ * The kernel's boot id. If it differs from the one at the last start, unsynced data may be lost.
  */
 public final class BootId {
     private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");

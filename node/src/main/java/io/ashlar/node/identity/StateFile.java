@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A small file of the node's own, of text, that people can read:
+ * A small, human-readable state file of the node:
  *
  * <pre>
  * ashlar-KIND VERSION
@@ -24,7 +24,7 @@ import java.util.Map;
  * crc32c CHECKSUM       of everything above
  * </pre>
  *
- * It is replaced by rename, and on stable storage when {@link #write} returns.
+ * It is replaced by rename, and is durable when {@link #write} returns.
  */
 final class StateFile {
     private static final int VERSION = 1;
@@ -67,9 +67,9 @@ final class StateFile {
     }
 
     /**
-     * The fields, in the order in which they were written.
+     * The fields, in file order.
      *
-     * @throws OperatorException if the file is damaged or of an unknown version
+     * @throws OperatorException if the file is corrupt or has an unknown version
      */
     Map<String, String> read() throws IOException {
         if (Files.size(file) > BYTES_MAX) {
@@ -105,7 +105,7 @@ final class StateFile {
         return fields;
     }
 
-    /** One field that must be there. */
+    /** A required field. */
     String read(String key) throws IOException {
         String value = read().get(key);
         if (value == null) {

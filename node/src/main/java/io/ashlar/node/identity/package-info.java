@@ -1,4 +1,4 @@
-/** Who this node is: its identity on disk, and the incarnation of each start. */
+/** The node's identity on disk, and the incarnation of each start. */
 @NullMarked
 package io.ashlar.node.identity;
 

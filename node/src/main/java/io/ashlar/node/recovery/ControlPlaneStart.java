@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
  * rejoin (docs/protocol.md, "Rejoin").
  */
 public final class ControlPlaneStart {
-    /** In the rejoin marker: the administrator gives up writes that only this node has. */
+    /**
+     * In the rejoin marker: the administrator accepts the loss of writes that only this node has.
+     */
     private static final String DISCARD = "discard-newer-data";
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlPlaneStart.class);
@@ -60,7 +62,7 @@ public final class ControlPlaneStart {
     private long generation;
 
     /**
-     * @param devices those that work; no group uses them yet
+     * @param devices the working devices; no group uses them yet
      * @throws OperatorException if the node must not start
      */
     public static ControlPlaneStart prepare(
@@ -181,7 +183,7 @@ public final class ControlPlaneStart {
         return voters;
     }
 
-    /** Catching up would overwrite it. */
+    /** Refuses a rejoin whose catch-up would overwrite newer data. */
     private void refuseNewerData(ControlState recovered) {
         List<PgId> newer =
                 devices.stream()
@@ -214,7 +216,7 @@ public final class ControlPlaneStart {
         return generation;
     }
 
-    /** Whether its configuration gives it a vote; if not, it asks to follow the log. */
+    /** Whether the configuration makes it a voter; otherwise it joins as a listener. */
     public boolean isVoter() {
         return config.voters().stream().anyMatch(voter -> voter.node().equals(config.node()));
     }

@@ -84,7 +84,7 @@ public final class GenerationGuard implements AutoCloseable {
     }
 
     /**
-     * Keeps asking the nodes that this one does not hear: it may have been cut off from them.
+     * Keeps polling unreachable nodes, because this one may have been partitioned from them.
      *
      * @param fatal must end the process at once
      */
@@ -105,7 +105,7 @@ public final class GenerationGuard implements AutoCloseable {
         return this;
     }
 
-    /** Without a leader, the view of a node that has just started may name nobody. */
+    /** Without a leader, the view of a node that has just started may have no nodes. */
     private Set<Voter> silent(MetadataClient metadata, Predicate<ProcessId> hears) {
         Set<Voter> silent = new LinkedHashSet<>(metadata.isInTouch() ? List.of() : peers);
         for (NodeRecord node : metadata.state().nodes().values()) {

@@ -21,7 +21,7 @@ public record MetadataFiles(Path directory) {
         return directory.resolve("rejoin");
     }
 
-    /** Written when the node has heard of a later generation. */
+    /** Written when the node learns of a later generation. */
     Path supersededMarker() {
         return directory.resolve("superseded");
     }

@@ -85,7 +85,7 @@ final class RecoveryReport {
         return String.join("\n", lines);
     }
 
-    /** What only a diverged history has. */
+    /** Describes what only a diverged history has. */
     private static List<String> losses(SavedState other, ControlState state) {
         List<String> lines = new ArrayList<>();
         for (VolumeRecord volume : other.state().volumes().values()) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  *
  * @param surveys files of other nodes
  * @param backup an exported one
- * @param acceptsLoss whether a group may go on with a replica that is not up to date
+ * @param acceptsLoss whether a group may continue with a replica that is not up to date
  */
 public record RecoveryStart(
         List<Path> surveys, Optional<Path> backup, boolean acceptsLoss, boolean isDryRun) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the control state to every working data disk after each change. Each disk has a thread, so
- * one that hangs or is full holds up neither the others nor anything else.
+ * one that hangs or is full blocks nothing else.
  */
 public final class StateBackups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateBackups.class);
@@ -144,7 +144,7 @@ public final class StateBackups implements AutoCloseable {
             }
         }
 
-        /** A view that does not show this process yet may be older than the backups. */
+        /** A view that lacks this process's registration may be older than the backups. */
         private boolean writeIfBehind() {
             ControlState state = metadata.state();
             Optional<DeviceId> working =

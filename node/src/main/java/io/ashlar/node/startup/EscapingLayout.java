@@ -14,7 +14,7 @@ import org.slf4j.Marker;
  * characters are escaped, and the further lines of a stack trace or a thread dump are indented.
  */
 final class EscapingLayout extends PatternLayout {
-    /** UTC; only bugs come with a stack trace, which {@link #doLayout} adds. */
+    /** Times are UTC. {@link #doLayout} adds stack traces. */
     private static final String PATTERN =
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level [%thread] %logger{0}: %msg%nopex";
 

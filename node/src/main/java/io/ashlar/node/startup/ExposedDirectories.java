@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the node's directories that other users can access. It looks on a separate thread, so that
+ * Finds the node's directories that other users can access. It scans on a separate thread, so that
  * a hung disk cannot block a health request. Thread-safe.
  */
 final class ExposedDirectories {

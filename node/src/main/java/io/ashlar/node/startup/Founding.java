@@ -23,13 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Founds the cluster: gives it its identity, the settings that this version holds for good and,
- * when every voter has registered, the newest format version that they share and its first pool.
- * Every node of a bootstrap runs this; only the one that leads acts, and what is there already is
- * left alone, so that doing it twice does nothing. Owned by one shard.
+ * Bootstraps the cluster: sets its id and initial settings and, once every voter has registered,
+ * activates their newest common format version and creates the first pool. Every bootstrap node
+ * runs this, but only the Raft leader acts. Idempotent. Confined to one shard.
  */
 final class Founding {
-    /** Chooses where the groups of a new pool go. */
+    /** Places the groups of a new pool. */
     interface Placer {
         List<Placement> place(int pgCount, int replicas, Collection<NodeRecord> nodes);
     }
@@ -53,7 +52,7 @@ final class Founding {
     }
 
     /**
-     * @param settings that the cluster begins with
+     * @param settings the cluster's initial settings
      */
     Founding(
             MetadataClient metadata,
@@ -68,7 +67,7 @@ final class Founding {
         this.shard = shard;
     }
 
-    /** Begins; to be called once, from any thread. The result ends it. */
+    /** Call once, from any thread. Returns an action that stops it. */
     Runnable start() {
         shard.execute(this::tick);
         return () -> shard.execute(() -> ended = true);
@@ -81,7 +80,7 @@ final class Founding {
             return;
         }
         if (!state.pools().isEmpty()) {
-            removeMarker(); // founded: by this node or by another one
+            removeMarker(); // bootstrapped, by this node or another
             return;
         }
         if (metadata.isLeader() && !submitted) {
@@ -106,8 +105,8 @@ final class Founding {
             return;
         }
         if (!hasSettings) {
-            // Written even if they are what holds anyhow: then the log says so, for every version.
-            // Refused if somebody has changed them meanwhile, whose word counts then.
+            // Written even if they equal the defaults, so that the log records them for every
+            // version. Rejected if an operator has changed them meanwhile; that change stays.
             submit(
                     new Command.ChangeSettings(ClusterSettings.VERSION_1, settings),
                     outcome -> hasSettings = !(outcome instanceof Outcome.Unknown));

@@ -31,16 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node does before it stops, so that hosts hardly notice: it gives its volumes to others by
- * planned moves, and the leads of its placement groups, has itself taken out of these, which would
- * wait for it else, and gives away the lead of the control plane. It has some seconds; what is left
- * then is taken over as after the end of a process. With nobody to give anything to, as when all
- * nodes stop, it is over at once.
+ * Hands off a node's roles before it stops, so that hosts barely notice. It moves its volumes,
+ * transfers its primary roles, leaves its placement groups so that they do not wait for it, and
+ * transfers Raft leadership. Each step has a timeout of a few seconds; ordinary failover covers the
+ * rest. It returns at once if no node can take over, as when the whole cluster stops.
  */
 final class GracefulShutdown {
     private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
 
-    /** At a time: each holds its hosts for a moment. */
+    /** Concurrent moves; each pauses its hosts' I/O briefly. */
     private static final int MOVES_MAX = 8;
 
     private static final Duration VOLUMES_MAX = Duration.ofSeconds(10);
@@ -48,7 +47,7 @@ final class GracefulShutdown {
     private static final Duration CONTROL_MAX = Duration.ofSeconds(2);
     private static final long LOOK_MILLIS = 20;
 
-    /** Others hear within this that a node is leaving, too. */
+    /** Time to learn that other nodes are shutting down too. */
     private static final long HEARING_MILLIS = 300;
 
     private final ProcessId self;
@@ -73,7 +72,7 @@ final class GracefulShutdown {
         this.clockNanos = clockNanos;
     }
 
-    /** Returns when it is done, or the time is over. */
+    /** Returns when all roles are handed off, or the timeouts have passed. */
     void say() {
         groups.leave(ShutdownStage.ANNOUNCED);
         if (isWithoutDuties()) {
@@ -92,7 +91,7 @@ final class GracefulShutdown {
             await(GROUPS_MAX, () -> !isMissed() || heirs().isEmpty());
             giveControl();
             LOG.info(
-                    "gave away {} volumes within {} ms; {} leads are left",
+                    "handed off {} volumes in {} ms; still primary of {} groups",
                     volumes,
                     (clockNanos.getAsLong() - began) / 1_000_000,
                     leads());
@@ -109,7 +108,7 @@ final class GracefulShutdown {
                 || heirs().isEmpty();
     }
 
-    /** Who can take something: nodes that are heard and stay. */
+    /** The nodes that can take over: reachable, active and not shutting down. */
     private List<NodeRecord> heirs() {
         return metadata.state().nodes().values().stream()
                 .filter(node -> !node.id().equals(self.node()))
@@ -125,7 +124,7 @@ final class GracefulShutdown {
                 .count();
     }
 
-    /** Whether a group that can do without this node would wait for it. */
+    /** Whether this node is still a member of a group that could do without it. */
     private boolean isMissed() {
         ControlState state = metadata.state();
         return state.placementGroups().values().stream()
@@ -143,7 +142,7 @@ final class GracefulShutdown {
         }
     }
 
-    /** Those that hosts use come first. Tells how many have gone. */
+    /** Moves the volumes, active ones first; returns how many moved. */
     private int giveVolumes() throws InterruptedException {
         long end = clockNanos.getAsLong() + VOLUMES_MAX.toNanos();
         SortedMap<VolumeId, IoSample> used = moves.statistics();
@@ -197,13 +196,13 @@ final class GracefulShutdown {
                                 ? 1
                                 : 0;
             } catch (TimeoutException | ExecutionException e) {
-                LOG.debug("a volume stays until this process has ended: {}", e.toString());
+                LOG.debug("a volume was not moved and will fail over: {}", e.toString());
             }
         }
         return given;
     }
 
-    /** Else nobody decides anything until others have noticed that this node is gone. */
+    /** Avoids an election timeout, during which the control plane would stall. */
     private void giveControl() throws InterruptedException {
         if (!metadata.isLeader()) {
             return;

@@ -22,12 +22,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Imports as hosts: each has an association of its own, under a name that only the volume sees
- * which it makes. Where a client goes on by another node, its commands by this one are fenced as a
- * multipath host's are. Its state belongs to one shard.
+ * Runs each import as an internal host with its own association, under a name to which only the
+ * target volume is mapped. If the client resumes through another node, I/O through this one is
+ * fenced, as for a multipath host. Confined to one shard.
  */
 final class ImportHost implements ImportWriter {
-    /** An association that nobody has used for so long ends. */
+    /** An association is closed after this idle time. */
     private static final long IDLE_NANOS = 60_000_000_000L;
 
     private final VolumeService volumes;
@@ -80,7 +80,7 @@ final class ImportHost implements ImportWriter {
 
         private void onAssociated(Association made) {
             association = made;
-            // What asks for a sign of life has it: the host is this process.
+            // Pings are answered at once: the host is this process.
             connection = made.openConnection(new ConnectionProof.Pings(shard::execute));
             waiting.forEach(each -> each.accept(made));
             waiting.clear();
@@ -93,7 +93,7 @@ final class ImportHost implements ImportWriter {
                 waiting.add(_ -> submit(request, done));
                 return;
             }
-            open.received(0, true); // all of it is here already
+            open.received(0, true); // the data is already in memory
             open.submit(request, open.stamp(), done::complete);
         }
 
@@ -105,10 +105,10 @@ final class ImportHost implements ImportWriter {
             }
         }
 
-        /** Only its end matters to an import. */
+        /** An import only handles the close event. */
         private void onEvent(AssociationEvent event) {
             if (event instanceof AssociationEvent.MustClose) {
-                sessions.remove(stream, this); // the next command begins another one
+                sessions.remove(stream, this); // the next command opens a new one
                 Association open = association;
                 if (open != null) {
                     open.close(() -> {});

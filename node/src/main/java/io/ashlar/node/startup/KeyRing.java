@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster keys of this node's key file, read again every other second: a key that is added, or
- * a file that comes back, counts at once. Should the file go, the process keeps the keys that it
- * has. Has a thread of its own; for use by any.
+ * The cluster keys from this node's key file. A thread reloads the file every two seconds, so added
+ * keys take effect without a restart. If the file disappears, the loaded keys are kept.
+ * Thread-safe.
  */
 final class KeyRing implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
@@ -37,13 +37,13 @@ final class KeyRing implements AutoCloseable {
         return ring;
     }
 
-    /** Reads the file, so that who has just written it sees that. */
+    /** Reloads the file first, so that a change is visible at once. */
     LocalKeys read() {
         look();
         return state;
     }
 
-    /** As last read. */
+    /** The keys as last loaded. */
     ClusterKeys keys() {
         return state.keys();
     }

@@ -23,15 +23,15 @@ public final class Logging {
     private Logging() {}
 
     /**
-     * Before there is a configuration: nothing but what {@code main} prints itself. Logback is off
-     * by its configuration file; some libraries use the JDK's own logging.
+     * Disables logging until the configuration is read. Logback's configuration file already does;
+     * some libraries use the JDK's logging.
      */
     public static void silence() {
         java.util.logging.LogManager.getLogManager().reset();
     }
 
     /**
-     * Logs as configured from here on.
+     * Applies the configuration.
      *
      * @throws OperatorException if the file cannot be written
      */
@@ -43,8 +43,8 @@ public final class Logging {
         root.addAppender(started(context, new ConsoleAppender<>()));
         root.addAppender(file(context, configuration));
         if (!root.isDebugEnabled()) {
-            // Libraries tell at "info" what only their authors want to know, and the consensus
-            // engine's transport warns several times a second while a peer is down.
+            // Libraries are verbose at "info", and Ratis's gRPC transport warns several times a
+            // second while a peer is down.
             for (String library : new String[] {"org.apache.ratis", "io.helidon", "io.netty"}) {
                 context.getLogger(library).setLevel(Level.WARN);
             }
@@ -96,7 +96,7 @@ public final class Logging {
         return appender;
     }
 
-    /** Writes out what is buffered; nothing is logged afterwards. */
+    /** Flushes and stops logging. */
     public static void stop() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }

@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the Raft log writable when another program fills the file system of the metadata directory:
- * the consensus engine cannot continue after a failed write. The file {@code reserve} holds space,
- * and gives it up in steps while the file system is full. A program that keeps taking all free
- * space uses that up, too, except for a rest that lets the node start again.
+ * Keeps the Raft log writable when another program fills the metadata file system, because Ratis
+ * cannot continue after a failed write. The file {@code reserve} is preallocated, and shrinks in
+ * steps while the file system is full. A program that keeps filling it exhausts the reserve too,
+ * except for a remainder that lets the node restart.
  */
 final class MetadataReserve implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataReserve.class);
@@ -25,7 +25,7 @@ final class MetadataReserve implements AutoCloseable {
     /** The Raft log grows in steps of 4 MiB. */
     static final long FREE_BYTES_MIN = 6L << 20;
 
-    /** What is free after a release. */
+    /** The free space that a release aims for. */
     private static final long FREE_BYTES_WANTED = 8L << 20;
 
     private static final long KEPT_FOR_START_BYTES = 16L << 20;
@@ -63,7 +63,7 @@ final class MetadataReserve implements AutoCloseable {
             } while (!closed.await(
                     hasReleased ? RELEASE_PAUSE_MILLIS : CHECK_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
-            // nobody interrupts this thread but to end it
+            // an interrupt stops the thread
         }
     }
 

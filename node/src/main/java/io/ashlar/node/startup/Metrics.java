@@ -53,25 +53,25 @@ final class Metrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
         garbageCollection.bindTo(registry);
         FunctionCounter.builder("ashlar.heap.taken.bytes", this, _ -> heapTakenBytes())
-                .description("memory that was taken on the heap, freed or not")
+                .description("cumulative heap allocation")
                 .register(registry);
 
         control(
                 "ashlar.control.in_touch",
                 metadata,
                 m -> m.isInTouch() ? 1 : 0,
-                "hears of a leader");
+                "1 if in contact with a Raft leader");
         control(
                 "ashlar.control.leader",
                 metadata,
                 m -> m.isLeader() ? 1 : 0,
-                "leads the control plane");
+                "1 on the Raft leader");
         control("ashlar.control.index", metadata, m -> m.state().index(), "log index of the view");
         control(
                 "ashlar.groups.primary",
                 metadata,
                 m -> primaries(m.state(), self),
-                "placement groups that this process leads");
+                "placement groups of which this process is primary");
         control(
                 "ashlar.groups.member",
                 metadata,
@@ -83,18 +83,18 @@ final class Metrics implements AutoCloseable {
         counter("ashlar.groups.written.bytes", groups.writtenBytes, "bytes of these");
         counter("ashlar.groups.fenced", groups.fenced, "requests of an older access epoch");
         counter("ashlar.groups.stale", groups.stale, "messages of an older group epoch");
-        counter("ashlar.groups.corrupt.blocks", groups.corrupt, "blocks found damaged");
+        counter("ashlar.groups.corrupt.blocks", groups.corrupt, "blocks found corrupt");
         counter("ashlar.groups.repaired.blocks", groups.repaired, "of these, repaired");
         counter("ashlar.groups.scrubbed.bytes", groups.scrubbedBytes, "bytes compared by scrubs");
         counter(
                 "ashlar.groups.inconsistent.blocks",
                 groups.inconsistent,
-                "blocks of which intact copies differed, which must never be");
+                "blocks whose intact replicas differed; must be 0");
         counter(
                 "ashlar.groups.unrecoverable.blocks",
                 groups.unrecoverable,
-                "times that a scrub found no intact copy of a block");
-        counter("ashlar.groups.learners", groups.learners, "learners that began, also anew");
+                "times that a scrub found no intact replica of a block");
+        counter("ashlar.groups.learners", groups.learners, "catch-ups started, including restarts");
         counter("ashlar.groups.copied.bytes", groups.copiedBytes, "bytes copied to learners");
         counter(
                 "ashlar.groups.copies.held.back",
@@ -114,14 +114,20 @@ final class Metrics implements AutoCloseable {
                 .baseUnit("bytes")
                 .description("bytes that learners have not confirmed")
                 .register(registry);
-        counter("ashlar.groups.leads", groups.primaryTerms, "times that this node took a lead");
+        counter(
+                "ashlar.groups.leads",
+                groups.primaryTerms,
+                "times that this node became a primary");
         counter("ashlar.volumes.admitted", volumes.admitted, "parts of commands admitted as owner");
         counter("ashlar.volumes.held", volumes.held, "parts held during planned moves");
         counter("ashlar.volumes.forwarded", volumes.forwarded, "parts sent on to a new owner");
         counter("ashlar.volumes.ingress.switches", volumes.ingressSwitches, "hosts' path changes");
-        counter("ashlar.volumes.taken", volumes.changes, "times that a volume came to be served");
-        counter("ashlar.volumes.moved", volumes.moved, "planned moves from here that were made");
-        counter("ashlar.volumes.not.moved", volumes.notMoved, "planned moves that were given up");
+        counter(
+                "ashlar.volumes.taken",
+                volumes.changes,
+                "times that this node began to serve a volume");
+        counter("ashlar.volumes.moved", volumes.moved, "completed planned moves from this node");
+        counter("ashlar.volumes.not.moved", volumes.notMoved, "aborted planned moves");
         volumes.refusals()
                 .forEach((reason, sum) ->
                         FunctionCounter.builder(
@@ -140,7 +146,7 @@ final class Metrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Shows a device, from now on. */
+    /** Registers a device's metrics. */
     void add(ChunkDevice device) {
         Tags tags = Tags.of("device", device.id().toString());
         Gauge.builder("ashlar.device.capacity", device, d -> d.space().capacityBytes())
@@ -149,7 +155,7 @@ final class Metrics implements AutoCloseable {
                 .tags(tags)
                 .register(registry);
         Gauge.builder("ashlar.device.size", device, d -> d.space().sizeBytes())
-                .description("how much it could hold if other programs left its file system alone")
+                .description("its capacity if nothing else used its file system")
                 .baseUnit("bytes")
                 .tags(tags)
                 .register(registry);
@@ -163,7 +169,7 @@ final class Metrics implements AutoCloseable {
                         device,
                         d -> d.space().fileSystem().usedBytes())
                 .baseUnit("bytes")
-                .description("taken of the file system that the device lies on, by anybody")
+                .description("used space of the device's file system")
                 .tags(tags)
                 .register(registry);
         Gauge.builder(
@@ -171,7 +177,7 @@ final class Metrics implements AutoCloseable {
                         device,
                         d -> d.space().fileSystem().freeBytes())
                 .baseUnit("bytes")
-                .description("that the node could still take of it")
+                .description("free space of the device's file system")
                 .tags(tags)
                 .register(registry);
         Gauge.builder(
@@ -183,14 +189,14 @@ final class Metrics implements AutoCloseable {
                 .register(registry);
         Gauge.builder("ashlar.device.former.layout", device, ChunkDevice::formerBytes)
                 .baseUnit("bytes")
-                .description("to be moved yet from where a former version stored them, about")
+                .description("estimated data left to migrate from an older layout")
                 .tags(tags)
                 .register(registry);
         queue(device, tags.and("kind", "read"), ChunkDevice::reads);
         queue(device, tags.and("kind", "write"), ChunkDevice::writes);
     }
 
-    /** What waits for the disk, and how much of it went there together. */
+    /** Registers the depth and merge counters of a device's queue. */
     private void queue(
             ChunkDevice device, Tags tags, Function<ChunkDevice, QueueActivity> activity) {
         Gauge.builder("ashlar.device.queue.depth", device, d -> activity.apply(d).waiting())
@@ -208,20 +214,19 @@ final class Metrics implements AutoCloseable {
                 device,
                 tags,
                 d -> activity.apply(d).submissions(),
-                "submissions in which they went: reads of blocks side by side are one, and writes that"
-                        + " came together share a flush");
+                "disk submissions; adjacent reads are merged, and concurrent writes share an fsync");
         queueCounter(
                 "ashlar.device.queue.merges",
                 device,
                 tags,
                 d -> activity.apply(d).merges(),
-                "requests that went there with another one");
+                "requests merged with another one");
         queueCounter(
                 "ashlar.device.queue.wait.seconds",
                 device,
                 tags,
                 d -> activity.apply(d).waitNanos() / 1e9,
-                "time that requests waited before, all together");
+                "total time that requests spent queued");
     }
 
     private void queueCounter(

@@ -96,17 +96,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The whole node, from its directories up to its front ends, and the one place that knows in which
- * order the parts start. They stop in the opposite order: what the node serves is given to others
- * first, then hosts are let go, and stores close last.
+ * Wires up the whole node, and defines the order in which its components start. They stop in
+ * reverse order: roles are handed off first, then hosts are disconnected, and stores close last.
  *
  * <pre>
- * directory, devices         whose they are is checked before anything is written
- * control plane              the Raft engine and the replicated view
- * loops, transport           threads of all that hosts wait for; those of liveness and control
+ * directory, devices         ownership is checked before anything is written
+ * control plane              Ratis and the replicated state
+ * loops, transport           the data path, liveness and control threads
  * groups, volumes            they register their messages, then the transport starts
- * registration, founding     this process becomes known
- * targets, interface         last, as they are what others see
+ * registration, bootstrap    this process joins the control state
+ * targets, API               last, because clients connect to them
  * </pre>
  */
 public final class NodeAssembly implements AutoCloseable {
@@ -120,7 +119,7 @@ public final class NodeAssembly implements AutoCloseable {
     private final BootTimeClock clock = new BootTimeClock();
     private final RandomSource random = RandomSource.system();
 
-    /** What is to be undone, the latest first. */
+    /** The started components, most recent first. */
     private final Deque<Step> started = new ArrayDeque<>();
 
     private record Step(String name, AutoCloseable undo) {}
@@ -133,9 +132,9 @@ public final class NodeAssembly implements AutoCloseable {
     /**
      * Starts a node.
      *
-     * @param fatal called when the running node must end, with the reason; by any thread, and
-     *     perhaps more than once
-     * @throws OperatorException if it cannot start; what had started is stopped then
+     * @param fatal called with the reason when the running node must exit; on any thread, possibly
+     *     more than once
+     * @throws OperatorException if it cannot start; started components are stopped first
      */
     public static NodeAssembly start(
             NodeConfiguration configuration, Consumer<OperatorException> fatal) {
@@ -208,7 +207,7 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         security.ifPresent(part -> part.start(metadata));
 
-        // Half of the cores: RocksDB needs as much for what these loops give it.
+        // Half of the cores: the devices' threads need the other half.
         int cores = Runtime.getRuntime().availableProcessors();
         Shards loops =
                 opened("loops", Shards.create(Math.clamp(cores / 2, 1, LOOPS_MAX), "ashlar"));
@@ -392,7 +391,7 @@ public final class NodeAssembly implements AutoCloseable {
                 security.map(part -> part.api(metadata)),
                 descriptors.apiConnections());
         opened(
-                "farewell",
+                "graceful shutdown",
                 new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
                         ::say);
         LOG.info(
@@ -421,7 +420,8 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     /**
-     * A failure is harmless, and the next state tries again: the Raft log stops an older build too.
+     * A failure is harmless and is retried on the next state: the Raft log also stops an older
+     * build.
      */
     private static void noteFormat(NodeDirectory directory, ControlState state) {
         try {
@@ -438,7 +438,9 @@ public final class NodeAssembly implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Takes out devices that fail, soon after; the groups on them notice by themselves. */
+    /**
+     * Polls for failed devices and unregisters them; their groups detect the failure themselves.
+     */
     private static void watch(DeviceSet devices, Registration registration, Shard shard) {
         shard.schedule(
                 DEVICE_WATCH_NANOS,
@@ -450,7 +452,7 @@ public final class NodeAssembly implements AutoCloseable {
                 });
     }
 
-    /** Volumes leave a draining node by plan, so that their hosts notice nothing. */
+    /** Drains use planned moves, which hosts do not notice. */
     private static ControlLoop.VolumeMover moveByPlan(VolumeNode volumes, Shard shard) {
         return (volume, to, done) ->
                 volumes.moves()
@@ -466,8 +468,8 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     /**
-     * Ends the process at once: a part of it can no longer keep its promises, and an orderly stop
-     * would give it more time to break them. A supervisor starts the node again.
+     * Halts the process, because a component can no longer keep its guarantees and a graceful
+     * shutdown would give it time to violate them. The supervisor restarts the node.
      */
     private static void halt(String reason) {
         LOG.error("halting: {}", reason);
@@ -549,7 +551,7 @@ public final class NodeAssembly implements AutoCloseable {
                 ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
     }
 
-    /** One volume is served by both; what hosts have under way counts for the node as a whole. */
+    /** Starts both front ends, which share one node-wide budget for in-flight data. */
     private Targets startTargets(
             String target, VolumeService volumes, Shards loops, DescriptorBudget descriptors) {
         var addresses = configuration.addresses();
@@ -591,19 +593,19 @@ public final class NodeAssembly implements AutoCloseable {
 
     private record Targets(IscsiTarget iscsi, Optional<NvmeTarget> nvme) {}
 
-    /** Limits of in-flight data that fit the heap; a node of any size stays within its memory. */
+    /** Limits on in-flight data, derived from the heap size. */
     private static final class MemoryShares {
         private static final long MIB = 1 << 20;
 
-        /** A session without others may hold a third; what it asks beyond that waits. */
+        /** A single session may use a third of the budget; further commands wait. */
         private static final int ALONE_PART = 3;
 
         private MemoryShares() {}
 
         /**
-         * Front ends may hold an eighth of the heap. What they hold is there again at its primary
-         * and its backups, for as many nodes as send it here. As much may wait for the disks; then
-         * peers wait, too.
+         * Front ends may hold an eighth of the heap. Primaries and backups hold the same data
+         * again, from every sending node. Another eighth may be queued for the disks; beyond that,
+         * peers get backpressure.
          */
         static IscsiLimits iscsi(int connectionsMax) {
             IscsiLimits whole = IscsiLimits.DEFAULT;
@@ -773,7 +775,10 @@ public final class NodeAssembly implements AutoCloseable {
         }
     }
 
-    /** Stops what has started, the latest first. What fails to stop does not keep the rest. */
+    /**
+     * Stops the components in reverse order. A failure to stop one does not stop the rest from
+     * closing.
+     */
     @Override
     public synchronized void close() {
         long begun = clock.nanos();
@@ -781,7 +786,7 @@ public final class NodeAssembly implements AutoCloseable {
             try {
                 step.undo().close();
             } catch (Exception e) {
-                LOG.warn("{} did not stop as it should: {}", step.name(), e.toString());
+                LOG.warn("{} failed to stop: {}", step.name(), e.toString());
             }
         }
         LOG.info("stopped within {}", Duration.ofNanos(clock.nanos() - begun));

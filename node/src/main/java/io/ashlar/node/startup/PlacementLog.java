@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Summarizes changes of placement groups in one log line per event. A failover changes hundreds of
- * groups, so changes are counted until none has come for a second, or for at most 30 seconds.
+ * groups, so changes are counted until there has been none for a second, or for at most 30 seconds.
  * Confined to one shard.
  */
 final class PlacementLog {

@@ -12,17 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Looks at ports and disks before anything is opened, so that the usual troubles are told in one
- * line and leave everything as it was. What slips through is told by whoever meets it.
+ * Checks ports and disks before anything is opened, so that common problems give a one-line error
+ * and change nothing. Other problems are reported by the component that hits them.
  */
 final class Preflight {
-    /** Room that the control state's log and the node's own files need to begin with. */
+    /** Free space that the Raft log and the state files need at the first start. */
     private static final long METADATA_BYTES_MIN = 64L << 20;
 
     private Preflight() {}
 
     /**
-     * @throws OperatorException naming the first trouble
+     * @throws OperatorException for the first problem
      */
     static void check(NodeConfiguration configuration) {
         configuration
@@ -69,7 +69,7 @@ final class Preflight {
         }
     }
 
-    /** Refuses a disk that has no room to start with. */
+    /** Rejects a disk with too little free space. */
     static void space(NodeConfiguration configuration, String key, Path directory, long bytesMin) {
         long usable;
         try {

@@ -17,12 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this process known to the cluster, and repeats that until the view shows it. Only who
- * follows the log does so: another would count as a node that is up, and see nothing of what it is
- * given. One that its view shows as a node already is refused if the node has been removed since.
+ * Registers this process in the control state, and retries until the view shows it. It registers
+ * only while it follows the Raft log; otherwise it would count as up but never learn of its roles.
+ * A node that was removed while it was down is rejected.
  *
- * <p>Afterwards it watches: when another process registers as this node, this one must go, as
- * nothing that it sends counts any more. Owned by one shard.
+ * <p>It then keeps watching: if another process registers with this node id, this one must exit,
+ * because its messages are ignored from then on. Confined to one shard.
  */
 final class Registration {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
@@ -40,7 +40,7 @@ final class Registration {
     private String lastComplaint = "";
 
     /**
-     * @param fatal called once, on the shard, when this process cannot go on
+     * @param fatal called once, on the shard, when this process must exit
      */
     Registration(
             MetadataClient metadata,
@@ -55,7 +55,7 @@ final class Registration {
         this.fatal = fatal;
     }
 
-    /** Begins; to be called once, from any thread. The result ends it. */
+    /** Call once, from any thread. Returns an action that stops it. */
     Runnable start() {
         Runnable end = metadata.watch(shard, this::onState);
         return () -> {
@@ -152,7 +152,7 @@ final class Registration {
     }
 
     /**
-     * The devices are others now: one has failed, or was replaced. From any thread.
+     * Updates the registration after a device has failed or was replaced. Thread-safe.
      *
      * @param devices with the capacity of each
      */
@@ -195,7 +195,7 @@ final class Registration {
             }
             case Outcome.Unknown unknown -> complain("not registered yet: " + unknown.message());
         }
-        // Also after Applied: should the view not show it, it is submitted again.
+        // Also after Applied: it is resubmitted if the view does not show it.
         again();
     }
 

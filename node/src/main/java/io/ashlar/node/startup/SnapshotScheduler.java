@@ -23,20 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the snapshots that schedules ask for, and deletes those that are more than they keep, on
- * the node whose engine leads. A snapshot has its point in time in its name, so that the next
- * leader sees what the last one did. After a time without a leader only the newest point is made up
- * for. A clock that was ahead does not stop schedules when it is right again. Has a thread of its
- * own.
+ * Takes scheduled snapshots and prunes those beyond the retention count. It acts on the Raft
+ * leader, on its own thread. A snapshot's name contains its due time, so a new leader sees what its
+ * predecessor did. After a period without a leader, only the latest missed snapshot is taken. A
+ * clock that was ahead does not block schedules after it is corrected.
  */
 final class SnapshotScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
     private static final Duration LOOK = Duration.ofSeconds(1);
 
-    /** How long it waits after a failure. */
+    /** Retry delay after a failure. */
     private static final long PATIENCE_MILLIS = 10_000;
 
-    /** Clocks of nodes differ by less; what is dealt with and lies farther ahead is wrong. */
+    /**
+     * Exceeds any normal clock skew; a last run further in the future was recorded by a wrong
+     * clock.
+     */
     private static final long AHEAD_MILLIS = 5 * 60_000;
 
     private static final long MINUTE_MILLIS = 60_000;
@@ -46,7 +48,7 @@ final class SnapshotScheduler implements AutoCloseable {
     private final LongSupplier wallMillis;
     private final Thread thread = Thread.ofVirtual().name("schedules").unstarted(this::run);
 
-    /** When schedules that failed are tried again. */
+    /** The retry time of each failed schedule. */
     private final Map<String, Long> failed = new HashMap<>();
 
     SnapshotScheduler(MetadataClient metadata, VolumeSnapshots snapshots, LongSupplier wallMillis) {
@@ -73,7 +75,7 @@ final class SnapshotScheduler implements AutoCloseable {
         }
     }
 
-    /** Does what is due now. */
+    /** Runs the schedules that are due. */
     void look() throws InterruptedException {
         if (metadata.state().recovery().isOpen()) {
             return; // a schedule that was deleted since would prune snapshots
@@ -86,8 +88,7 @@ final class SnapshotScheduler implements AutoCloseable {
                 failed.remove(schedule.name());
                 if (isAhead) {
                     LOG.warn(
-                            "schedule {} took snapshots up to {}, which is yet to come, by a clock"
-                                    + " that was ahead; it goes on from now",
+                            "schedule {} last ran at {}, which is in the future because a clock was ahead; continuing from now",
                             schedule.name(),
                             Instant.ofEpochMilli(schedule.doneMillis()));
                 }
@@ -106,7 +107,7 @@ final class SnapshotScheduler implements AutoCloseable {
         return until != null && now < until && until - now <= PATIENCE_MILLIS;
     }
 
-    /** Whether that point in time is dealt with. */
+    /** Takes the snapshots for one due time; returns whether that time is done. */
     private boolean take(SnapshotSchedule schedule, long due, long now)
             throws InterruptedException {
         ControlState state = metadata.state();
@@ -148,7 +149,7 @@ final class SnapshotScheduler implements AutoCloseable {
                 && !state.imports().running().containsKey(volume.id());
     }
 
-    /** Another minute's if a clock that was ahead has used this one's: that was another time. */
+    /** Uses the next minute's name if a clock that was ahead has already used this one. */
     private static String name(SnapshotSchedule schedule, long due, List<VolumeRecord> volumes) {
         String name = schedule.snapshotName(due);
         for (VolumeRecord volume : volumes) {
@@ -160,7 +161,7 @@ final class SnapshotScheduler implements AutoCloseable {
         return name;
     }
 
-    /** What is protected, or shown by a clone, is refused, and asked for again next time. */
+    /** Skips protected snapshots. One with a clone is rejected, and retried on the next run. */
     private void prune(SnapshotSchedule schedule) throws InterruptedException {
         for (VolumeId id : schedule.volumes()) {
             VolumeRecord volume = metadata.state().volumes().get(id);
@@ -188,7 +189,7 @@ final class SnapshotScheduler implements AutoCloseable {
         metadata.submit(command, Runnable::run, done);
     }
 
-    /** Each of them answers within a time of its own. */
+    /** Needs no timeout: every request has its own. */
     private static Outcome await(Consumer<Consumer<Outcome>> request) throws InterruptedException {
         CompletableFuture<Outcome> answer = new CompletableFuture<>();
         request.accept(answer::complete);

@@ -11,15 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How much a host's connection may hold unread: what the kernel lets a socket grow to that was
- * given no size of its own. Kernels differ in it by far, and administrators change it while nodes
- * run; so it is read again and again, and never taken for less than it was.
+ * Tracks how much unread data a host's socket can hold: the kernel's autotuning limit. It varies
+ * widely between kernels and can change at run time, so it is polled, and the highest value seen is
+ * used.
  */
 final class SocketBuffers {
     private static final Logger LOG = LoggerFactory.getLogger(SocketBuffers.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Least, first and greatest size of a TCP socket's receive buffer, IPv6 included. */
+    /** Minimum, default and maximum size of a TCP receive buffer; also applies to IPv6. */
     static final Path LIMITS = Path.of("/proc/sys/net/ipv4/tcp_rmem");
 
     private static final int FILE_BYTES_MAX = 256;
@@ -33,7 +33,7 @@ final class SocketBuffers {
         look();
     }
 
-    /** Begins to look. The result ends it. */
+    /** Starts polling; returns an action that stops it. */
     Runnable start(Shard shard) {
         shard.schedule(LOOK_NANOS, () -> again(shard));
         return () -> ended = true;
@@ -46,7 +46,7 @@ final class SocketBuffers {
         }
     }
 
-    /** Most that a socket can have held until now. Safe for use by any thread. */
+    /** The highest limit seen so far. Thread-safe. */
     int receiveBytesMax() {
         return receiveBytesMax;
     }
@@ -59,12 +59,10 @@ final class SocketBuffers {
         }
     }
 
-    /**
-     * Without a limit that can be read, only a queue that was seen empty says how old bytes are.
-     */
+    /** If the limit is unreadable, only an empty receive queue bounds the age of data. */
     private int read() {
         try (InputStream in = Files.newInputStream(limits)) {
-            // All at once: the kernel gives such a file to one read only, however short.
+            // One read: sysctl files return data only to the first read.
             String text = new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.US_ASCII);
             long most = 0;
             for (String bytes : text.strip().split("\\s+")) {

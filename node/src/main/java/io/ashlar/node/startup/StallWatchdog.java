@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link StallDetector} on a thread of its own. During a stall the node suspends its
- * liveness traffic and does not lead Raft. To its peers that is an ordinary network failure, so a
- * false alarm costs one failover and no data. The node resumes when the stall ends.
+ * Runs the {@link StallDetector} on its own thread. During a stall the node suspends its liveness
+ * traffic and does not lead Raft. To its peers that is an ordinary network failure, so a false
+ * alarm costs one failover and no data. The node resumes when the stall ends.
  */
 final class StallWatchdog implements AutoCloseable {
     /** A stall is reported after 5 s. */

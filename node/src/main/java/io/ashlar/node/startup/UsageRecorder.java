@@ -15,14 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notes how full the node's devices are, in a small file of its own, so that a restart forgets
- * nothing: {@code usage} in the metadata directory, a line for each sample. It serves estimates
- * only: what is damaged is forgotten, and nothing waits for it. Has a thread of its own.
+ * Samples the devices' used space on its own thread, and keeps the samples in the file {@code
+ * usage} in the metadata directory, one per line. They are only used for forecasts: a corrupt file
+ * is discarded, and writes are not fsynced.
  */
 final class UsageRecorder implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UsageRecorder.class);
 
-    /** Version 1 counted what others had on the disks. */
+    /** Version 1 included other programs' files. */
     private static final String HEADER = "ashlar-usage 2 ";
 
     private static final int FILE_BYTES_MAX = 64 << 10;

@@ -5,17 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How full a node's devices were, over the last weeks: few samples, close to each other while there
- * is little history. Immutable.
+ * A bounded history of a node's used space over the last weeks. The interval grows with the
+ * history. Immutable.
  *
- * @param all the oldest first
- * @param intervalMillis that the next sample is to be away from the last
+ * @param all oldest first
+ * @param intervalMillis minimum time between the last sample and the next
  */
 record UsageSamples(List<Sample> all, long intervalMillis) {
     static final int SAMPLES_MAX = 512;
     static final long INTERVAL_MILLIS_MIN = 60_000;
 
-    /** With as many samples, a little over three weeks. */
+    /** At this interval, the samples cover a little over three weeks. */
     static final long INTERVAL_MILLIS_MAX = 64 * INTERVAL_MILLIS_MIN;
 
     static final UsageSamples NONE = new UsageSamples(List.of(), INTERVAL_MILLIS_MIN);
@@ -23,7 +23,7 @@ record UsageSamples(List<Sample> all, long intervalMillis) {
     private static final double MILLIS_PER_DAY = 86_400_000.0;
 
     /**
-     * One look at all devices.
+     * The used space of all devices at one time.
      *
      * @param millis since 1970
      */
@@ -34,14 +34,15 @@ record UsageSamples(List<Sample> all, long intervalMillis) {
     }
 
     /**
-     * Takes a sample in, if it is time for one. When there are too many, every other one goes and
-     * the interval doubles; at its longest, the oldest goes.
+     * Adds a sample if the interval has passed. When the list is full, every other sample is
+     * dropped and the interval doubles; at the maximum interval, the oldest is dropped.
      */
     UsageSamples with(Sample sample) {
         if (!all.isEmpty()) {
             long since = sample.millis() - all.getLast().millis();
             if (since < 0) {
-                return new UsageSamples(List.of(sample), INTERVAL_MILLIS_MIN); // the clock was set
+                return new UsageSamples(
+                        List.of(sample), INTERVAL_MILLIS_MIN); // the clock was set back
             }
             if (since < intervalMillis) {
                 return this;
@@ -62,7 +63,7 @@ record UsageSamples(List<Sample> all, long intervalMillis) {
         return new UsageSamples(fewer, 2 * intervalMillis);
     }
 
-    /** The slope of the line that fits best, so that compactions and single deletes say little. */
+    /** A least-squares fit, so that compactions and single deletes have little effect. */
     Growth growth() {
         if (all.size() < 2) {
             return Growth.UNKNOWN;

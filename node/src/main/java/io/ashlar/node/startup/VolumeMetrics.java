@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * What hosts have done with each volume while this process owned it, in Prometheus' text format.
- * Volumes come and go and are renamed, so this is written anew for each scrape, not registered.
+ * Per-volume I/O metrics from this process's time as owner, in Prometheus' text format. They are
+ * generated for each scrape instead of registered, because volumes are created, renamed and
+ * deleted.
  */
 final class VolumeMetrics {
     /** Bounds of the histogram are powers of two, in microseconds: from 64 us to 16.8 s. */
@@ -30,7 +31,7 @@ final class VolumeMetrics {
         samples.forEach((id, sample) -> {
             VolumeRecord volume = volumes.get(id);
             if (volume == null || volume.isTrashed()) {
-                return; // deleted; another may have its name
+                return; // deleted; its name may have been reused
             }
             String label = "volume=\"" + volume.name() + "\"";
             line(depth, "ashlar_volume_queue_depth", label, sample.queueDepth());

@@ -1,4 +1,7 @@
-/** How a node comes up and goes down: checks, logging, registration, founding, and the wiring. */
+/**
+ * A node's startup and shutdown: preflight checks, registration, bootstrap and the wiring of its
+ * components. Start with {@link io.ashlar.node.startup.NodeAssembly}.
+ */
 @NullMarked
 package io.ashlar.node.startup;
 

@@ -1,4 +1,4 @@
-/** What a node puts into a support bundle. */
+/** A node's part of a support bundle. */
 @NullMarked
 package io.ashlar.node.support;
 
