@@ -31,8 +31,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Reads a node's configuration, in YAML. The first thing that is wrong ends it with one line that
- * names file, key, problem and remedy; nothing is guessed, and nothing is created.
+ * Reads a node's YAML configuration. The first error aborts with one line that names the file, key, problem and remedy. Nothing is guessed or created.
  */
 public final class ConfigurationFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -47,10 +46,8 @@ public final class ConfigurationFile {
     private ConfigurationFile() {}
 
     /**
-     * Reads and checks the file.
-     *
-     * @throws OperatorException if anything is wrong with it
-     */
+ * @throws OperatorException if the file is unreadable or invalid
+ */
     public static NodeConfiguration read(Path file) {
         JsonNode root = parse(file);
         if (!root.isObject()) {
@@ -102,10 +99,9 @@ public final class ConfigurationFile {
     }
 
     /**
-     * The line whose tab is the trouble; 0 if there is none.
-     *
-     * @param wrong where the parser was: there, or before a line that begins with a tab
-     */
+ * The number of the line whose tab caused the parse error; 0 if there is none.
+ * @param wrong the parser's line: that line, or the one before a line that starts with a tab
+ */
     private static int lineWithTab(String text, int wrong) {
         List<String> lines = text.lines().toList();
         if (wrong < lines.size() && lines.get(wrong).matches("\\s*\t.*")) {
@@ -197,7 +193,9 @@ public final class ConfigurationFile {
         return section.texts(key, ADDRESS_FORM, Limits.PORTALS_MAX, HostPort::parse);
     }
 
-    /** Optional, as nodes served iSCSI alone once. */
+    /**
+ * Optional, because older configurations have only iSCSI.
+ */
     private static Optional<NodeConfiguration.Nvme> nvme(Section section) {
         if (!section.has("nvme")) {
             return Optional.empty();
@@ -310,7 +308,9 @@ public final class ConfigurationFile {
         return text;
     }
 
-    /** Relative paths are meant from the configuration file's directory. */
+    /**
+ * Resolves relative paths against the configuration file's directory.
+ */
     private static Function<String, Path> path(Path file) {
         return text -> {
             if (text.isBlank()) {
@@ -320,7 +320,9 @@ public final class ConfigurationFile {
         };
     }
 
-    /** What concerns more than one key, and what must exist. */
+    /**
+ * Checks constraints between keys, and that directories exist.
+ */
     private static void check(NodeConfiguration configuration, Section top) {
         checkAddresses(configuration, top);
         if (configuration.ucx().isPresent()
@@ -394,7 +396,9 @@ public final class ConfigurationFile {
                 });
     }
 
-    /** A directory that is missing may be a disk that is not mounted: it is never created. */
+    /**
+ * A missing directory may be an unmounted disk, so it is never created.
+ */
     private static void existingDirectory(String key, Path directory, Section top) {
         Optional<String> problem = Directories.problem(directory);
         if (problem.isPresent()) {

@@ -21,14 +21,12 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The node's own directory while a process uses it: locked, so that no second process can, and
- * known to belong to this node of this cluster. These {@linkplain StateFile files} lie in it:
- * {@code identity} (cluster and node, written once), {@code incarnation} (the newest one given
- * away), {@code devices} (which device was last seen in which directory), {@code failed-devices},
- * and {@code formats} (the active format version, once it is above the baseline).
+ * The node's metadata directory, locked against other processes and verified to belong to this node and cluster. It holds these {@linkplain StateFile files}: {@code identity} (cluster and node, written once), {@code incarnation} (the last one issued), {@code devices} (each device's last known directory), {@code failed-devices}, and {@code formats} (the active format version, once it is above the baseline).
  */
 public final class NodeDirectory implements AutoCloseable {
-    /** An incarnation is milliseconds since 1970 and so many random bits: some 61 bits in all. */
+    /**
+ * An incarnation is milliseconds since 1970 followed by these random bits, about 61 bits in all.
+ */
     private static final int RANDOM_BITS = 20;
 
     private static final String DEVICES = "devices";
@@ -36,7 +34,9 @@ public final class NodeDirectory implements AutoCloseable {
     private final Path directory;
     private final FileChannel lockChannel;
 
-    /** Most characters that are kept of a reason. */
+    /**
+ * Maximum stored length of a failure reason.
+ */
     private static final int REASON_MAX = 300;
 
     private final StateFile identity;
@@ -57,7 +57,7 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Locks the directory and checks whose it is; an empty one becomes this node's.
+     * Locks the directory and checks its identity; an empty one is claimed for this node.
      *
      * @throws OperatorException if it is in use, of another cluster or node, of a newer format
      *     version, or unreadable
@@ -91,7 +91,7 @@ public final class NodeDirectory implements AutoCloseable {
             try {
                 lock = channel.tryLock();
             } catch (OverlappingFileLockException _) {
-                // this very process holds it: as taken as by another one
+                // held by this process, which counts as in use too
             }
             if (lock == null) {
                 closeQuietly(channel);
@@ -167,11 +167,9 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Gives the incarnation of this start: higher than every former one, whatever the wall clock
-     * says, and on stable storage when this returns.
-     *
-     * @param wallClockMillis milliseconds since 1970
-     */
+ * Issues the incarnation of this start. It is higher than all earlier ones regardless of the wall clock, and durable on return.
+ * @param wallClockMillis milliseconds since 1970
+ */
     public long nextIncarnation(long wallClockMillis, RandomSource random) {
         try {
             long last = incarnation.exists() ? Long.parseLong(incarnation.read("last")) : 0;
@@ -213,9 +211,8 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Notes where these devices are now, and forgets others that were in the same directories. One
-     * atomic step, on stable storage when this returns.
-     */
+ * Records these devices' directories, replacing other devices in the same ones. Atomic, and durable on return.
+ */
     public synchronized void noteDevices(Map<DeviceId, Path> present) {
         Map<DeviceId, Path> known = devices();
         Map<DeviceId, Path> updated = new LinkedHashMap<>(known);
@@ -234,9 +231,8 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
-     * Notes that a device has failed, on stable storage: it is not used again, also not by a later
-     * process. What the kernel has in memory of its files may look well and not be on the disk.
-     */
+ * Durably records that a device has failed, so that no later process uses it either: its files may look intact in the page cache and not be on the disk.
+ */
     public synchronized void noteFailure(DeviceId device, String reason) {
         try {
             if (failureOf(device).isPresent()) {
@@ -254,7 +250,9 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /** Why a device is not used any more, if it has failed. Lack of space is no such reason. */
+    /**
+ * The recorded failure of a device, if any. Running out of space does not count.
+ */
     public Optional<String> failureOf(DeviceId device) {
         try {
             return failures.exists()
@@ -279,11 +277,13 @@ public final class NodeDirectory implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException _) {
-            // nothing was written by it
+            // the lock file has no data
         }
     }
 
-    /** Lets go of the directory. */
+    /**
+ * Releases the lock.
+ */
     @Override
     public void close() {
         closeQuietly(lockChannel);

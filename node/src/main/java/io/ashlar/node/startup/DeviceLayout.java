@@ -24,10 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides at start what to do with each data directory. A device is known by the identity on its
- * disk, so disks may change mount points. The path at which a device was last seen only serves to
- * tell which device a directory without a readable identity stands for.
- *
- * <p>Looks at all directories together and writes nothing, so a refused start changes nothing.
+ * disk, so disks may change mount points. The path at which a device was last seen is only used to match a directory without a readable identity to a device. <p>Examines all directories together and writes nothing, so a refused start changes nothing.
  */
 final class DeviceLayout {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceLayout.class);
@@ -40,12 +37,16 @@ final class DeviceLayout {
 
     private static final String RESTART = ", then restart the node";
 
-    /** What is to be done with one directory. */
+    /**
+ * The action for one directory.
+ */
     sealed interface Action {
         /** It holds this device. */
         record Open(DeviceId device) implements Action {}
 
-        /** It holds, or stands for, a device that cannot be used. */
+        /**
+ * It holds, or is matched to, an unusable device.
+ */
         record LeaveOut(DeviceId device, String reason) implements Action {}
 
         /**
@@ -79,7 +80,9 @@ final class DeviceLayout {
     private final Map<Path, DeviceException> unreadable = new HashMap<>();
     private final Map<Path, Action> actions = new HashMap<>();
 
-    /** Known devices that were not found, and that no directory stands for yet. */
+    /**
+ * Known devices that were not found, and are not yet matched to a directory.
+ */
     private final List<DeviceId> missing = new ArrayList<>();
 
     private DeviceLayout(NodeDirectory directory, List<Path> paths, MountTable mounts) {
@@ -228,9 +231,8 @@ final class DeviceLayout {
     }
 
     /**
-     * Takes a directory for that of a missing device. That is a guess, so it never becomes a
-     * recorded failure: the device is used again if its disk turns up.
-     */
+ * Matches a directory to a missing device. That is a guess, so it is never recorded as a failure: the device is used again if its disk reappears.
+ */
     private void standFor(Path path, DeviceId id) {
         missing.remove(id);
         Optional<String> failure = directory.failureOf(id);
@@ -270,7 +272,9 @@ final class DeviceLayout {
         return "if it is a new disk, confirm that before the next start: touch '" + quoted + "'";
     }
 
-    /** Those that held a device come first: they are the likelier place of a missing one. */
+    /**
+ * Directories without an action. Those that held a device come first, as the likelier match for a missing one.
+ */
     private List<Path> undecided() {
         return paths.stream()
                 .filter(path -> !actions.containsKey(path))

@@ -29,10 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The devices of this node: one for each data directory. One whose disk does not work or whose
- * contents are damaged is left out, and the others go on; that it has failed is noted on stable
- * storage, so that no later process uses it either. It stays as it is, for whoever wants to look at
- * it, until an operator has it replaced. Safe for use by any thread; everything blocks.
+ * This node's devices, one per data directory. A device with a failed disk or corrupt contents is left out while the others continue. Its failure is recorded durably, so no later process uses it, and its files stay untouched until an operator replaces it. Thread-safe; all methods block.
  */
 final class DeviceSet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceSet.class);
@@ -56,9 +53,11 @@ final class DeviceSet implements AutoCloseable {
     private final int indexFiles;
     private final Clock clock;
     private final RandomSource random;
-    private final List<Slot> slots = new ArrayList<>(); // filled before anyone sees it
+    private final List<Slot> slots = new ArrayList<>(); // filled before publication
 
-    /** By their ids; asked by the threads of all devices. */
+    /**
+ * Pool ids; read by the threads of all devices.
+ */
     private volatile Set<Integer> compressedPools = Set.of();
 
     private DeviceSet(
@@ -77,11 +76,10 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
-     * Opens all that work, and formats those that are new, as {@link DeviceLayout} decides.
-     *
-     * @param indexFiles most files that the index of each device keeps open
-     * @throws OperatorException if one cannot be opened for another reason than that it is broken
-     */
+ * Opens the working devices and formats new ones, as {@link DeviceLayout} decides.
+ * @param indexFiles maximum open files of each device's index
+ * @throws OperatorException if a device that is not broken cannot be opened
+ */
     static DeviceSet open(
             NodeConfiguration configuration,
             NodeDirectory directory,
@@ -157,7 +155,7 @@ final class DeviceSet implements AutoCloseable {
             slot.device = openDevice(slot.path);
         } catch (DeviceException e) {
             if (!e.isDeviceBroken()) {
-                throw e; // the disk works, but is set up wrongly
+                throw e; // the disk works, but is misconfigured
             }
             fail(slot, String.valueOf(e.getMessage()));
         }
@@ -183,9 +181,8 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
-     * Has all devices compress what is written from now on for these pools, and nothing else. Until
-     * it is called they compress nothing, which does no harm.
-     */
+ * Sets the pools whose new writes are compressed. Until the first call nothing is, which is harmless.
+ */
     void compress(Set<Integer> pools) {
         compressedPools = Set.copyOf(pools);
     }
@@ -220,7 +217,9 @@ final class DeviceSet implements AutoCloseable {
         LOG.error("device {} in {} is taken out: {}", slot.id, slot.path, reason);
     }
 
-    /** Takes out what has failed since; tells whether there was any. */
+    /**
+ * Takes newly failed devices out of service; returns whether there were any.
+ */
     synchronized boolean takeOutFailed() {
         boolean any = false;
         for (Slot slot : slots) {
@@ -233,7 +232,9 @@ final class DeviceSet implements AutoCloseable {
         return any;
     }
 
-    /** Those that work, as far as is known. */
+    /**
+ * The devices that are not known to have failed.
+ */
     synchronized List<ChunkDevice> working() {
         List<ChunkDevice> working = new ArrayList<>();
         for (Slot slot : slots) {
@@ -244,7 +245,9 @@ final class DeviceSet implements AutoCloseable {
         return working;
     }
 
-    /** Bytes of writes that wait for the disks. Waits for nobody. */
+    /**
+ * Bytes of writes that are queued for the disks. Does not block.
+ */
     long pendingBytes() {
         long bytes = 0;
         for (Slot slot : slots) {
@@ -254,7 +257,9 @@ final class DeviceSet implements AutoCloseable {
         return bytes;
     }
 
-    /** Those that work, with the size of each in bytes. */
+    /**
+ * The size of each working device, in bytes.
+ */
     SequencedMap<DeviceId, Long> capacities() {
         LinkedHashMap<DeviceId, Long> capacities = new LinkedHashMap<>();
         for (ChunkDevice device : working()) {
@@ -263,7 +268,9 @@ final class DeviceSet implements AutoCloseable {
         return capacities;
     }
 
-    /** All of them, with what is wrong with some. */
+    /**
+ * All devices, including failed ones.
+ */
     synchronized List<LocalDevice> all() {
         List<LocalDevice> all = new ArrayList<>();
         for (Slot slot : slots) {
@@ -282,11 +289,9 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
-     * Puts a new device in the place of one that has failed: what is in the directory is set aside,
-     * never removed; a new disk may have been mounted there meanwhile.
-     *
-     * @throws DeviceException if there is no such device, it works, or the directory cannot be used
-     */
+ * Replaces a failed device with an empty one. The directory's contents are moved aside, never deleted; a new disk may have been mounted there.
+ * @throws DeviceException if there is no such device, it works, or the directory cannot be used
+ */
     ChunkDevice replace(DeviceId id) {
         Slot slot;
         ChunkDevice old;
@@ -298,7 +303,7 @@ final class DeviceSet implements AutoCloseable {
             old = slot.device;
             slot.device = null;
         }
-        // Not under the lock: a disk that does not answer must not hold up who only asks.
+        // Outside the lock, so that a hung disk does not block status requests.
         try {
             if (old != null) {
                 old.close();

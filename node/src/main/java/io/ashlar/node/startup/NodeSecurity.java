@@ -36,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A secure node's credentials. A thread of its own renews the certificate, and records the node's
+ * A secure node's credentials. A background thread renews the certificate, and records the node's
  * key in the control state if joining did not.
  */
 final class NodeSecurity implements AutoCloseable {
@@ -149,7 +149,7 @@ final class NodeSecurity implements AutoCloseable {
             credentials.renewIfDue();
             recordKey(metadata);
         } catch (RuntimeException e) {
-            LOG.error("the certificate could not be renewed", e); // tried again in a second
+            LOG.error("the certificate could not be renewed", e); // retried in a second
         }
     }
 
