@@ -17,6 +17,10 @@ final class AuditHandler {
         this.control = control;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/audit", (r, p) -> ApiResponse.ok(list(r)));
+    }
+
     /** The newest entries, in chronological order. */
     List<ClusterSchemas.Audit> list(ApiRequest request) {
         int limit = request.query("limit", 1, Limits.AUDIT_ENTRIES_MAX, ENTRIES_DEFAULT);

@@ -32,6 +32,11 @@ final class CapacityHandlers {
         this.peers = peers;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/capacity", (r, p) -> ApiResponse.ok(all(r)));
+        routes.get("/v1/local/capacity", (r, p) -> ApiResponse.ok(local()));
+    }
+
     ClusterSchemas.LocalCapacity local() {
         long capacity = 0;
         long used = 0;

@@ -35,6 +35,14 @@ final class ClusterHandlers {
         this.peers = peers;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/status", (r, p) -> ApiResponse.ok(status()));
+        routes.get("/v1/local", (r, p) -> ApiResponse.ok(local()));
+        routes.numbered("/v1/nodes", r -> nodes(), NodeSchemas.Node::id);
+        routes.get("/v1/nodes/{node}", (r, p) -> ApiResponse.ok(node(p.get("node"))));
+        routes.named("/v1/placement-groups", r -> groups(), NodeSchemas.Group::id);
+    }
+
     /** Queries every node's local status; this node's is read directly. */
     Map<NodeId, NodeSchemas.Local> answers(ControlState state) {
         NodeId self = local.self().node();

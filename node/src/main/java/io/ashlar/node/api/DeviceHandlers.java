@@ -30,6 +30,17 @@ final class DeviceHandlers {
         this.peers = peers;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "POST",
+                "/v1/nodes/{node}/devices/{device}/replace",
+                (r, p) ->
+                        replace(
+                                p.get("node"),
+                                p.get("device"),
+                                r.body(NodeSchemas.ReplaceDevice.class)));
+    }
+
     ApiResponse replace(String node, String device, NodeSchemas.ReplaceDevice request) {
         ControlState state = control.current();
         NodeRecord record =

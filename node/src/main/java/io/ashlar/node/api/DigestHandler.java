@@ -34,6 +34,12 @@ final class DigestHandler {
         this.local = local;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get(
+                "/v1/placement-groups/{group}/digest",
+                (r, p) -> ApiResponse.ok(digests(p.get("group"), r)));
+    }
+
     NodeSchemas.Digests digests(String group, ApiRequest request) {
         PgId pg = parseGroup(group);
         String after = request.query("after");

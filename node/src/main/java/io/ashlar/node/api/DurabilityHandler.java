@@ -18,6 +18,15 @@ final class DurabilityHandler {
         this.snapshots = snapshots;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "PUT",
+                "/v1/volumes/{volume}/settings",
+                (r, p) ->
+                        ApiResponse.ok(
+                                set(p.get("volume"), r.body(VolumeSchemas.VolumeSettings.class))));
+    }
+
     /** Works online. On return, all acknowledged writes are on stable storage. */
     VolumeSchemas.Volume set(String name, VolumeSchemas.VolumeSettings wanted) {
         if (wanted.durability() == null) {

@@ -37,6 +37,21 @@ final class FenceHandlers {
         this.peers = peers;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "POST",
+                "/v1/volumes/{volume}/move",
+                (r, p) ->
+                        ApiResponse.ok(
+                                move(p.get("volume"), r.body(VolumeSchemas.MoveVolume.class))));
+        routes.get(
+                "/v1/volumes/{volume}/fence-proof",
+                (r, p) -> ApiResponse.ok(proof(p.get("volume"))));
+        routes.get(
+                "/v1/local/volumes/{id}/fence-proof",
+                (r, p) -> ApiResponse.ok(localProof(p.get("id"))));
+    }
+
     // ---- moves
 
     VolumeSchemas.Moved move(String name, VolumeSchemas.MoveVolume request) {

@@ -28,6 +28,22 @@ final class HealthHandlers {
         this.local = local;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/health", (r, p) -> ApiResponse.ok(report()));
+        routes.add(
+                "PUT",
+                "/v1/health/mutes/{code}",
+                (r, p) -> ApiResponse.ok(mute(p.get("code"), r.body(HealthSchemas.SetMute.class))));
+        routes.add(
+                "DELETE",
+                "/v1/health/mutes/{code}",
+                (r, p) -> {
+                    unmute(p.get("code"), r.query("subject"));
+                    return ApiResponse.empty();
+                });
+        routes.get("/metrics", (r, p) -> metrics());
+    }
+
     HealthSchemas.HealthReport report() {
         return HealthChecks.report(cluster.survey(control.newestKnown()));
     }

@@ -18,6 +18,49 @@ final class HostGroupHandlers {
         this.unmapping = unmapping;
     }
 
+    void addRoutes(Routes routes) {
+        routes.named("/v1/host-groups", r -> list(), HostSchemas.HostGroup::name);
+        routes.add(
+                "POST",
+                "/v1/host-groups",
+                (r, p) -> ApiResponse.created(create(r.body(HostSchemas.CreateHostGroup.class))));
+        routes.get("/v1/host-groups/{group}", (r, p) -> ApiResponse.ok(show(p.get("group"))));
+        routes.add(
+                "DELETE",
+                "/v1/host-groups/{group}",
+                (r, p) -> {
+                    delete(p.get("group"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/host-groups/{group}/hosts/{host}",
+                (r, p) -> ApiResponse.ok(add(p.get("group"), p.get("host"))));
+        routes.add(
+                "DELETE",
+                "/v1/host-groups/{group}/hosts/{host}",
+                (r, p) -> {
+                    remove(p.get("group"), p.get("host"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/host-groups/{group}/volumes/{volume}",
+                (r, p) ->
+                        ApiResponse.ok(
+                                map(
+                                        p.get("group"),
+                                        p.get("volume"),
+                                        r.body(HostSchemas.MapVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/host-groups/{group}/volumes/{volume}",
+                (r, p) -> {
+                    unmap(p.get("group"), p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
     List<HostSchemas.HostGroup> list() {
         return VolumeHandlers.plain(control.current()).hostGroups();
     }

@@ -30,6 +30,60 @@ final class HostHandlers {
         this.unmapping = unmapping;
     }
 
+    void addRoutes(Routes routes) {
+        routes.named("/v1/hosts", r -> list(), HostSchemas.Host::name);
+        routes.add(
+                "POST",
+                "/v1/hosts",
+                (r, p) -> ApiResponse.created(create(r.body(HostSchemas.CreateHost.class))));
+        routes.get("/v1/hosts/{host}", (r, p) -> ApiResponse.ok(show(p.get("host"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}",
+                (r, p) -> {
+                    delete(p.get("host"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/nqns/{nqn}",
+                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), true)));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/nqns/{nqn}",
+                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), false)));
+        routes.named("/v1/mappings", r -> mappings(), m -> m.host() + " " + m.volume());
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/volumes/{volume}",
+                (r, p) ->
+                        ApiResponse.ok(
+                                map(
+                                        p.get("host"),
+                                        p.get("volume"),
+                                        r.body(HostSchemas.MapVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/volumes/{volume}",
+                (r, p) -> {
+                    unmap(p.get("host"), p.get("volume"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/volumes/{volume}/any-host",
+                (r, p) ->
+                        ApiResponse.ok(
+                                mapToEvery(p.get("volume"), r.body(HostSchemas.MapVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}/any-host",
+                (r, p) -> {
+                    unmapFromEvery(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
     List<HostSchemas.Host> list() {
         return VolumeHandlers.plain(control.current()).hosts();
     }

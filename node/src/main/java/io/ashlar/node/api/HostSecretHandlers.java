@@ -32,6 +32,48 @@ final class HostSecretHandlers {
         this.hosts = hosts;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/chap",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setChap(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostChap.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/chap",
+                (r, p) -> ApiResponse.ok(removeChap(p.get("host"), r.flag("force"))));
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setDhchap(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostDhchap.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) -> ApiResponse.ok(removeDhchap(p.get("host"), r.flag("force"))));
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/tls",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setTls(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostTls.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/tls",
+                (r, p) -> ApiResponse.ok(removeTls(p.get("host"), r.flag("force"))));
+    }
+
     HostSchemas.Host setChap(String host, HostSchemas.HostChap request, boolean force) {
         String name = InitiatorName.normalized(host);
         if (request.secret() == null) {

@@ -69,6 +69,33 @@ final class ImportHandlers {
         this.rests = rests;
     }
 
+    void addRoutes(Routes routes) {
+        String one = "/v1/volumes/{volume}/import";
+        routes.add(
+                "POST",
+                one,
+                (r, p) ->
+                        ApiResponse.ok(
+                                begin(p.get("volume"), r.body(SnapshotSchemas.BeginImport.class))));
+        routes.addData("PUT", one + "/data", (r, p) -> write(p.get("volume"), r));
+        routes.addData("PUT", one + "/position", (r, p) -> noteProgress(p.get("volume"), r));
+        routes.add(
+                "POST",
+                one + "/finish",
+                (r, p) ->
+                        ApiResponse.ok(
+                                finish(
+                                        p.get("volume"),
+                                        r.body(SnapshotSchemas.FinishImport.class))));
+        routes.add(
+                "DELETE",
+                one,
+                (r, p) -> {
+                    cancel(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
     // ---- begin
 
     /** Starts an import, or returns the position at which to resume one. */

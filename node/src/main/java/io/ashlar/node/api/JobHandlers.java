@@ -30,6 +30,21 @@ final class JobHandlers {
         this.stamps = stamps;
     }
 
+    void addRoutes(Routes routes) {
+        routes.numbered("/v1/jobs", r -> list(), ClusterSchemas.Job::id);
+        routes.get("/v1/jobs/{job}", (r, p) -> ApiResponse.ok(show(p.get("job"))));
+        routes.add(
+                "POST",
+                "/v1/jobs",
+                (r, p) -> ApiResponse.created(start(r.body(ClusterSchemas.StartJob.class))));
+        for (Command.ChangeJob.Wish wish : Command.ChangeJob.Wish.values()) {
+            routes.add(
+                    "POST",
+                    "/v1/jobs/{job}/" + wish.name().toLowerCase(Locale.ROOT),
+                    (r, p) -> ApiResponse.ok(change(p.get("job"), wish)));
+        }
+    }
+
     /** All retained jobs, oldest first. */
     List<ClusterSchemas.Job> list() {
         ControlState state = control.current();

@@ -49,6 +49,12 @@ final class JoinHandlers {
         this.tokens = tokens;
     }
 
+    void addRoutes(Routes routes) {
+        // These must work without a leader, so they bypass Changes.
+        routes.get("/v1/join", (r, p) -> ApiResponse.ok(outline(r.caller())));
+        routes.addData("POST", "/v1/join", (r, p) -> join(r));
+    }
+
     AccessSchemas.JoinOutline outline(Caller caller) {
         NodeConfiguration configuration =
                 security.orElseThrow(ApiSecurity::notSecure).configuration();

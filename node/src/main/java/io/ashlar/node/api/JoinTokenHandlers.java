@@ -44,6 +44,14 @@ final class JoinTokenHandlers {
         this.audit = audit;
     }
 
+    void addRoutes(Routes routes) {
+        // These must work without a leader, so they bypass Changes.
+        routes.addData("POST", "/v1/join-tokens", (r, p) -> create(r));
+        routes.get("/v1/join-tokens", (r, p) -> ApiResponse.ok(list()));
+        routes.get(LOCAL_PATH, (r, p) -> ApiResponse.ok(listLocal()));
+        routes.addData("POST", "/v1/join-tokens/{id}/revoke", (r, p) -> revoke(p.get("id"), r));
+    }
+
     ApiResponse create(ApiRequest request) {
         Long seconds = request.body(AccessSchemas.CreateJoinToken.class).lifetimeSeconds();
         ApiSecurity secure = security.orElseThrow(ApiSecurity::notSecure);

@@ -45,6 +45,19 @@ final class KeyHandlers {
         this.local = local;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/keys", (r, p) -> ApiResponse.ok(list()));
+        routes.add("POST", "/v1/keys/rotate", (r, p) -> ApiResponse.ok(rotate()));
+        routes.addData("POST", "/v1/stream-keys", (r, p) -> ApiResponse.created(makeStreamKey()));
+        routes.addData(
+                "POST",
+                "/v1/stream-keys/open",
+                (r, p) ->
+                        ApiResponse.ok(
+                                openStreamKey(
+                                        r.body(ClusterSchemas.OpenStreamKey.class), r.caller())));
+    }
+
     /** The keys that are in use or present on any node; this node's newest key is last. */
     List<ClusterSchemas.Key> list() {
         ControlState state = control.current();

@@ -29,6 +29,33 @@ final class NodeHandlers {
         this.stamps = stamps;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "PUT",
+                "/v1/nodes/{node}/state",
+                (r, p) ->
+                        ApiResponse.ok(
+                                wish(p.get("node"), r.body(NodeSchemas.NodeState.class).state())));
+        routes.add(
+                "POST",
+                "/v1/nodes/{node}/replace",
+                (r, p) ->
+                        ApiResponse.ok(
+                                replace(p.get("node"), r.body(NodeSchemas.ReplaceNode.class))));
+        routes.add(
+                "PUT",
+                "/v1/nodes/{node}/settings",
+                (r, p) ->
+                        ApiResponse.ok(set(p.get("node"), r.body(NodeSchemas.NodeSettings.class))));
+        routes.add(
+                "DELETE",
+                "/v1/nodes/{node}",
+                (r, p) -> {
+                    remove(p.get("node"));
+                    return ApiResponse.empty();
+                });
+    }
+
     /** Sets a node's administrative state, and returns the node. */
     NodeSchemas.Node wish(String text, @Nullable String state) {
         AdminState wish = adminState(state);

@@ -32,6 +32,11 @@ final class PathHandlers {
         this.peers = peers;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/paths", (r, p) -> ApiResponse.ok(all()));
+        routes.get(LOCAL_PATH, (r, p) -> ApiResponse.ok(local()));
+    }
+
     HostPaths all() {
         NodeId self = local.self().node();
         List<NodeRecord> others =

@@ -22,6 +22,28 @@ final class PoolHandlers {
         this.control = control;
     }
 
+    void addRoutes(Routes routes) {
+        routes.numbered("/v1/pools", r -> list(), VolumeSchemas.Pool::id);
+        routes.add(
+                "POST",
+                "/v1/pools",
+                (r, p) -> ApiResponse.created(create(r.body(VolumeSchemas.CreatePool.class))));
+        routes.get("/v1/pools/{pool}", (r, p) -> ApiResponse.ok(show(p.get("pool"))));
+        routes.add(
+                "DELETE",
+                "/v1/pools/{pool}",
+                (r, p) -> {
+                    delete(p.get("pool"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/pools/{pool}/settings",
+                (r, p) ->
+                        ApiResponse.ok(
+                                set(p.get("pool"), r.body(VolumeSchemas.PoolSettings.class))));
+    }
+
     List<VolumeSchemas.Pool> list() {
         return views(control.current());
     }

@@ -16,6 +16,34 @@ final class QosHandlers {
         this.control = control;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "PUT",
+                "/v1/volumes/{volume}/qos",
+                (r, p) ->
+                        ApiResponse.ok(
+                                limitVolume(p.get("volume"), r.body(VolumeSchemas.Qos.class))));
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}/qos",
+                (r, p) -> {
+                    freeVolume(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/pools/{pool}/qos",
+                (r, p) ->
+                        ApiResponse.ok(limitPool(p.get("pool"), r.body(VolumeSchemas.Qos.class))));
+        routes.add(
+                "DELETE",
+                "/v1/pools/{pool}/qos",
+                (r, p) -> {
+                    freePool(p.get("pool"));
+                    return ApiResponse.empty();
+                });
+    }
+
     /** Sets a volume's limits; an omitted one is unlimited. */
     VolumeSchemas.Qos limitVolume(String name, VolumeSchemas.Qos wanted) {
         VolumeRecord volume = VolumeHandlers.named(control.current(), name);

@@ -21,6 +21,16 @@ final class RecoveryHandlers {
         this.local = local;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/recovery", (r, p) -> ApiResponse.ok(show()));
+        routes.get("/v1/recovery/backup", (r, p) -> backup());
+        routes.add(
+                "POST",
+                "/v1/recovery/release",
+                (r, p) -> ApiResponse.ok(release(r.body(RecoverySchemas.ReleaseVolumes.class))));
+        routes.add("POST", "/v1/recovery/finish", (r, p) -> ApiResponse.ok(finish()));
+    }
+
     /** Works without a leader, when it is needed most. */
     ApiResponse backup() {
         boolean isCurrent = control.isInTouch();

@@ -19,6 +19,24 @@ final class ScheduleHandlers {
         this.control = control;
     }
 
+    void addRoutes(Routes routes) {
+        routes.named("/v1/schedules", r -> list(), SnapshotSchemas.Schedule::name);
+        String one = "/v1/schedules/{schedule}";
+        routes.add(
+                "PUT",
+                one,
+                (r, p) ->
+                        ApiResponse.ok(
+                                set(p.get("schedule"), r.body(SnapshotSchemas.SetSchedule.class))));
+        routes.add(
+                "DELETE",
+                one,
+                (r, p) -> {
+                    delete(p.get("schedule"));
+                    return ApiResponse.empty();
+                });
+    }
+
     List<SnapshotSchemas.Schedule> list() {
         ControlState state = control.current();
         return state.schedules().values().stream().map(each -> view(state, each)).toList();

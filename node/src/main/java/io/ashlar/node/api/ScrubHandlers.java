@@ -30,6 +30,10 @@ final class ScrubHandlers {
         this.cluster = cluster;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/scrub", (r, p) -> ApiResponse.ok(state()));
+    }
+
     /** Summarizes this node's scrubs. */
     static ClusterSchemas.NodeScrub view(List<ScrubStatus> scrubs, ControlState state) {
         int running = 0;

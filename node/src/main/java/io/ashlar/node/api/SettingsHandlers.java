@@ -15,6 +15,14 @@ final class SettingsHandlers {
         this.control = control;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/settings", (r, p) -> ApiResponse.ok(show()));
+        routes.add(
+                "PATCH",
+                "/v1/settings",
+                (r, p) -> ApiResponse.ok(change(r.body(ClusterSchemas.Settings.class))));
+    }
+
     ClusterSchemas.Settings show() {
         return view(control.current());
     }

@@ -47,6 +47,15 @@ final class Shrinking {
         this.contents = contents;
     }
 
+    void addRoutes(Routes routes) {
+        routes.add(
+                "PATCH",
+                "/v1/volumes/{volume}",
+                (r, p) ->
+                        ApiResponse.ok(
+                                resize(p.get("volume"), r.body(VolumeSchemas.ResizeVolume.class))));
+    }
+
     /** Resizes a volume; shrinking must be requested explicitly. */
     VolumeSchemas.Volume resize(String name, VolumeSchemas.ResizeVolume request) {
         boolean shrinks = Boolean.TRUE.equals(request.shrink());

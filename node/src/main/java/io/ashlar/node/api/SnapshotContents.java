@@ -89,6 +89,27 @@ final class SnapshotContents {
         this.rests = rests;
     }
 
+    void addRoutes(Routes routes, ExportAudit exports) {
+        String one = "/v1/volumes/{volume}/snapshots/{snapshot}";
+        routes.get(
+                one + "/extents",
+                (r, p) -> ApiResponse.ok(extents(p.get("volume"), p.get("snapshot"), r)));
+        routes.get(
+                "/v1/volumes/{volume}/space",
+                (r, p) -> ApiResponse.ok(usedSpace(p.get("volume"), r)));
+        routes.get(
+                one + "/space",
+                (r, p) -> ApiResponse.ok(ownSpace(p.get("volume"), p.get("snapshot"), r)));
+        routes.addData(
+                "GET",
+                one + "/data",
+                (r, p) -> {
+                    ApiResponse data = data(p.get("volume"), p.get("snapshot"), r);
+                    exports.onRead(r);
+                    return data;
+                });
+    }
+
     private static Found find(ControlState state, String volume, String name) {
         VolumeRecord record = VolumeHandlers.named(state, volume);
         SnapshotRecord snapshot =

@@ -47,6 +47,58 @@ final class SnapshotHandlers {
         this.volumes = volumes;
     }
 
+    void addRoutes(Routes routes) {
+        routes.named(
+                "/v1/snapshots", this::list, s -> s.volume() + " " + s.created() + " " + s.name());
+        routes.add(
+                "POST",
+                "/v1/snapshots",
+                (r, p) ->
+                        ApiResponse.created(create(r.body(SnapshotSchemas.CreateSnapshot.class))));
+        String one = "/v1/volumes/{volume}/snapshots/{snapshot}";
+        routes.get(one, (r, p) -> ApiResponse.ok(show(p.get("volume"), p.get("snapshot"))));
+        routes.add(
+                "PATCH",
+                one,
+                (r, p) ->
+                        ApiResponse.ok(
+                                change(
+                                        p.get("volume"),
+                                        p.get("snapshot"),
+                                        r.body(SnapshotSchemas.ChangeSnapshot.class))));
+        routes.add(
+                "DELETE",
+                one,
+                (r, p) -> {
+                    delete(p.get("volume"), p.get("snapshot"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "POST",
+                one + "/rollback",
+                (r, p) ->
+                        ApiResponse.ok(
+                                rollBack(
+                                        p.get("volume"),
+                                        p.get("snapshot"),
+                                        r.body(SnapshotSchemas.RollBack.class))));
+        routes.add(
+                "POST",
+                "/v1/volumes/{volume}/rewind",
+                (r, p) ->
+                        ApiResponse.ok(
+                                rewind(p.get("volume"), r.body(SnapshotSchemas.Rewind.class))));
+        routes.add(
+                "POST",
+                one + "/clone",
+                (r, p) ->
+                        ApiResponse.created(
+                                clone(
+                                        p.get("volume"),
+                                        p.get("snapshot"),
+                                        r.body(SnapshotSchemas.CloneVolume.class))));
+    }
+
     /** All snapshots, by volume and age, or those of one volume. */
     List<SnapshotSchemas.Snapshot> list(ApiRequest request) {
         ControlState state = control.current();

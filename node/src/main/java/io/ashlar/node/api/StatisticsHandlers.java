@@ -64,6 +64,14 @@ final class StatisticsHandlers {
         this.pause = pause;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/statistics", (r, p) -> ApiResponse.ok(all(r)));
+        routes.get(
+                "/v1/volumes/{volume}/statistics",
+                (r, p) -> ApiResponse.ok(volume(p.get("volume"), r)));
+        routes.get("/v1/local/statistics", (r, p) -> ApiResponse.ok(local()));
+    }
+
     /** Statistics of all volumes, and of each node as an owner. */
     StatisticsSchemas.Activity all(ApiRequest request) {
         int seconds = seconds(request);

@@ -32,6 +32,10 @@ final class StopCheckHandler {
         this.cluster = cluster;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/ok-to-stop", (r, p) -> ApiResponse.ok(check(r.query("nodes"))));
+    }
+
     /**
      * @param list node ids, separated by commas
      * @throws ApiException if this node cannot confirm that its view is current

@@ -73,6 +73,11 @@ final class SupportBundles {
         this.api = api;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/support-bundle", (r, p) -> ofCluster());
+        routes.get("/v1/local/support-bundle", (r, p) -> ofThisNode(r));
+    }
+
     ApiResponse ofThisNode(ApiRequest request) {
         return zip(part(request.query("logBytes", 1, LOG_BYTES_MAX, LOG_BYTES_MAX)), Map.of());
     }

@@ -26,6 +26,22 @@ final class TokenHandlers {
         this.security = security;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/identity", (r, p) -> ApiResponse.ok(r.caller().identity()));
+        routes.named("/v1/tokens", r -> list(), AccessSchemas.Token::name);
+        routes.add(
+                "POST",
+                "/v1/tokens",
+                (r, p) -> create(r.body(AccessSchemas.CreateToken.class), r.caller()));
+        routes.add(
+                "DELETE",
+                "/v1/tokens/{token}",
+                (r, p) -> {
+                    revoke(p.get("token"), r.flag("keepCreated"), r.caller());
+                    return ApiResponse.empty();
+                });
+    }
+
     List<AccessSchemas.Token> list() {
         ControlState state = control.current();
         TokenLineage lineage = new TokenLineage(state);

@@ -23,6 +23,25 @@ final class TrashHandlers {
         this.volumes = volumes;
     }
 
+    void addRoutes(Routes routes) {
+        routes.numbered("/v1/trash", r -> list(), VolumeSchemas.TrashedVolume::id);
+        routes.add(
+                "POST",
+                "/v1/trash/{volume}/restore",
+                (r, p) ->
+                        ApiResponse.ok(
+                                restore(
+                                        p.get("volume"),
+                                        r.body(VolumeSchemas.RestoreVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/trash/{volume}",
+                (r, p) -> {
+                    purge(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
     List<VolumeSchemas.TrashedVolume> list() {
         ControlState state = control.current();
         return trashed(state).stream().map(volume -> view(state, volume)).toList();

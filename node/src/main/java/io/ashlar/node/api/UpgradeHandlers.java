@@ -15,6 +15,11 @@ final class UpgradeHandlers {
         this.cluster = cluster;
     }
 
+    void addRoutes(Routes routes) {
+        routes.get("/v1/upgrade", (r, p) -> ApiResponse.ok(show()));
+        routes.add("POST", "/v1/upgrade/finalize", (r, p) -> ApiResponse.ok(finalizeUpgrade()));
+    }
+
     /** Works without a leader. */
     UpgradeSchemas.Upgrade show() {
         ControlState state = control.newestKnown();

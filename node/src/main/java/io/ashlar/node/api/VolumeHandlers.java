@@ -55,6 +55,48 @@ final class VolumeHandlers {
         this.random = random;
     }
 
+    void addRoutes(Routes routes) {
+        routes.numbered("/v1/volumes", this::list, VolumeSchemas.Volume::id);
+        routes.add(
+                "POST",
+                "/v1/volumes",
+                (r, p) -> ApiResponse.created(create(r.body(VolumeSchemas.CreateVolume.class))));
+        routes.get("/v1/volumes/{volume}", (r, p) -> ApiResponse.ok(show(p.get("volume"))));
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}",
+                (r, p) -> {
+                    delete(p.get("volume"), r.flag("now"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}/reservations",
+                (r, p) -> {
+                    clearReservations(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}/write-protection",
+                (r, p) -> {
+                    clearProtection(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/volumes/{volume}/name",
+                (r, p) ->
+                        ApiResponse.ok(
+                                rename(p.get("volume"), r.body(VolumeSchemas.RenameVolume.class))));
+        routes.add(
+                "PATCH",
+                "/v1/volumes/{volume}/labels",
+                (r, p) ->
+                        ApiResponse.ok(
+                                label(p.get("volume"), r.body(VolumeSchemas.LabelVolume.class))));
+    }
+
     /** All volumes, or those with the requested labels. */
     List<VolumeSchemas.Volume> list(ApiRequest request) {
         List<VolumeSchemas.Volume> all = cluster.views(control.current()).volumes();

@@ -31,7 +31,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Reads a node's YAML configuration. The first error aborts with one line that names the file, key, problem and remedy. Nothing is guessed or created.
+ * Reads a node's YAML configuration. The first error aborts with one line that names the file, key,
+ * problem and remedy. Nothing is guessed or created.
  */
 public final class ConfigurationFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
@@ -46,8 +47,8 @@ public final class ConfigurationFile {
     private ConfigurationFile() {}
 
     /**
- * @throws OperatorException if the file is unreadable or invalid
- */
+     * @throws OperatorException if the file is unreadable or invalid
+     */
     public static NodeConfiguration read(Path file) {
         JsonNode root = parse(file);
         if (!root.isObject()) {
@@ -99,9 +100,10 @@ public final class ConfigurationFile {
     }
 
     /**
- * The number of the line whose tab caused the parse error; 0 if there is none.
- * @param wrong the parser's line: that line, or the one before a line that starts with a tab
- */
+     * The number of the line whose tab caused the parse error; 0 if there is none.
+     *
+     * @param wrong the parser's line: that line, or the one before a line that starts with a tab
+     */
     private static int lineWithTab(String text, int wrong) {
         List<String> lines = text.lines().toList();
         if (wrong < lines.size() && lines.get(wrong).matches("\\s*\t.*")) {
@@ -193,9 +195,7 @@ public final class ConfigurationFile {
         return section.texts(key, ADDRESS_FORM, Limits.PORTALS_MAX, HostPort::parse);
     }
 
-    /**
- * Optional, because older configurations have only iSCSI.
- */
+    /** Optional, because older configurations have only iSCSI. */
     private static Optional<NodeConfiguration.Nvme> nvme(Section section) {
         if (!section.has("nvme")) {
             return Optional.empty();
@@ -308,9 +308,7 @@ public final class ConfigurationFile {
         return text;
     }
 
-    /**
- * Resolves relative paths against the configuration file's directory.
- */
+    /** Resolves relative paths against the configuration file's directory. */
     private static Function<String, Path> path(Path file) {
         return text -> {
             if (text.isBlank()) {
@@ -320,9 +318,7 @@ public final class ConfigurationFile {
         };
     }
 
-    /**
- * Checks constraints between keys, and that directories exist.
- */
+    /** Checks constraints between keys, and that directories exist. */
     private static void check(NodeConfiguration configuration, Section top) {
         checkAddresses(configuration, top);
         if (configuration.ucx().isPresent()
@@ -396,9 +392,7 @@ public final class ConfigurationFile {
                 });
     }
 
-    /**
- * A missing directory may be an unmounted disk, so it is never created.
- */
+    /** A missing directory may be an unmounted disk, so it is never created. */
     private static void existingDirectory(String key, Path directory, Section top) {
         Optional<String> problem = Directories.problem(directory);
         if (problem.isPresent()) {

@@ -21,12 +21,17 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The node's metadata directory, locked against other processes and verified to belong to this node and cluster. It holds these {@linkplain StateFile files}: {@code identity} (cluster and node, written once), {@code incarnation} (the last one issued), {@code devices} (each device's last known directory), {@code failed-devices}, and {@code formats} (the active format version, once it is above the baseline).
+ * The node's metadata directory, locked against other processes and verified to belong to this node
+ * and cluster. It holds these {@linkplain StateFile files}: {@code identity} (cluster and node,
+ * written once), {@code incarnation} (the last one issued), {@code devices} (each device's last
+ * known directory), {@code failed-devices}, and {@code formats} (the active format version, once it
+ * is above the baseline).
  */
 public final class NodeDirectory implements AutoCloseable {
     /**
- * An incarnation is milliseconds since 1970 followed by these random bits, about 61 bits in all.
- */
+     * An incarnation is milliseconds since 1970 followed by these random bits, about 61 bits in
+     * all.
+     */
     private static final int RANDOM_BITS = 20;
 
     private static final String DEVICES = "devices";
@@ -34,9 +39,7 @@ public final class NodeDirectory implements AutoCloseable {
     private final Path directory;
     private final FileChannel lockChannel;
 
-    /**
- * Maximum stored length of a failure reason.
- */
+    /** Maximum stored length of a failure reason. */
     private static final int REASON_MAX = 300;
 
     private final StateFile identity;
@@ -167,9 +170,11 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
- * Issues the incarnation of this start. It is higher than all earlier ones regardless of the wall clock, and durable on return.
- * @param wallClockMillis milliseconds since 1970
- */
+     * Issues the incarnation of this start. It is higher than all earlier ones regardless of the
+     * wall clock, and durable on return.
+     *
+     * @param wallClockMillis milliseconds since 1970
+     */
     public long nextIncarnation(long wallClockMillis, RandomSource random) {
         try {
             long last = incarnation.exists() ? Long.parseLong(incarnation.read("last")) : 0;
@@ -211,8 +216,9 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
- * Records these devices' directories, replacing other devices in the same ones. Atomic, and durable on return.
- */
+     * Records these devices' directories, replacing other devices in the same ones. Atomic, and
+     * durable on return.
+     */
     public synchronized void noteDevices(Map<DeviceId, Path> present) {
         Map<DeviceId, Path> known = devices();
         Map<DeviceId, Path> updated = new LinkedHashMap<>(known);
@@ -231,8 +237,9 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     /**
- * Durably records that a device has failed, so that no later process uses it either: its files may look intact in the page cache and not be on the disk.
- */
+     * Durably records that a device has failed, so that no later process uses it either: its files
+     * may look intact in the page cache and not be on the disk.
+     */
     public synchronized void noteFailure(DeviceId device, String reason) {
         try {
             if (failureOf(device).isPresent()) {
@@ -250,9 +257,7 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /**
- * The recorded failure of a device, if any. Running out of space does not count.
- */
+    /** The recorded failure of a device, if any. Running out of space does not count. */
     public Optional<String> failureOf(DeviceId device) {
         try {
             return failures.exists()
@@ -281,9 +286,7 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
-    /**
- * Releases the lock.
- */
+    /** Releases the lock. */
     @Override
     public void close() {
         closeQuietly(lockChannel);

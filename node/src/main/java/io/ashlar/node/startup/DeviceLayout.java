@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides at start what to do with each data directory. A device is known by the identity on its
- * disk, so disks may change mount points. The path at which a device was last seen is only used to match a directory without a readable identity to a device. <p>Examines all directories together and writes nothing, so a refused start changes nothing.
+ * disk, so disks may change mount points. The path at which a device was last seen is only used to
+ * match a directory without a readable identity to a device.
+ *
+ * <p>Examines all directories together and writes nothing, so a refused start changes nothing.
  */
 final class DeviceLayout {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceLayout.class);
@@ -37,16 +40,12 @@ final class DeviceLayout {
 
     private static final String RESTART = ", then restart the node";
 
-    /**
- * The action for one directory.
- */
+    /** The action for one directory. */
     sealed interface Action {
         /** It holds this device. */
         record Open(DeviceId device) implements Action {}
 
-        /**
- * It holds, or is matched to, an unusable device.
- */
+        /** It holds, or is matched to, an unusable device. */
         record LeaveOut(DeviceId device, String reason) implements Action {}
 
         /**
@@ -80,9 +79,7 @@ final class DeviceLayout {
     private final Map<Path, DeviceException> unreadable = new HashMap<>();
     private final Map<Path, Action> actions = new HashMap<>();
 
-    /**
- * Known devices that were not found, and are not yet matched to a directory.
- */
+    /** Known devices that were not found, and are not yet matched to a directory. */
     private final List<DeviceId> missing = new ArrayList<>();
 
     private DeviceLayout(NodeDirectory directory, List<Path> paths, MountTable mounts) {
@@ -231,8 +228,9 @@ final class DeviceLayout {
     }
 
     /**
- * Matches a directory to a missing device. That is a guess, so it is never recorded as a failure: the device is used again if its disk reappears.
- */
+     * Matches a directory to a missing device. That is a guess, so it is never recorded as a
+     * failure: the device is used again if its disk reappears.
+     */
     private void standFor(Path path, DeviceId id) {
         missing.remove(id);
         Optional<String> failure = directory.failureOf(id);
@@ -273,8 +271,9 @@ final class DeviceLayout {
     }
 
     /**
- * Directories without an action. Those that held a device come first, as the likelier match for a missing one.
- */
+     * Directories without an action. Those that held a device come first, as the likelier match for
+     * a missing one.
+     */
     private List<Path> undecided() {
         return paths.stream()
                 .filter(path -> !actions.containsKey(path))

@@ -29,7 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's devices, one per data directory. A device with a failed disk or corrupt contents is left out while the others continue. Its failure is recorded durably, so no later process uses it, and its files stay untouched until an operator replaces it. Thread-safe; all methods block.
+ * This node's devices, one per data directory. A device with a failed disk or corrupt contents is
+ * left out while the others continue. Its failure is recorded durably, so no later process uses it,
+ * and its files stay untouched until an operator replaces it. Thread-safe; all methods block.
  */
 final class DeviceSet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceSet.class);
@@ -55,9 +57,7 @@ final class DeviceSet implements AutoCloseable {
     private final RandomSource random;
     private final List<Slot> slots = new ArrayList<>(); // filled before publication
 
-    /**
- * Pool ids; read by the threads of all devices.
- */
+    /** Pool ids; read by the threads of all devices. */
     private volatile Set<Integer> compressedPools = Set.of();
 
     private DeviceSet(
@@ -76,10 +76,11 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
- * Opens the working devices and formats new ones, as {@link DeviceLayout} decides.
- * @param indexFiles maximum open files of each device's index
- * @throws OperatorException if a device that is not broken cannot be opened
- */
+     * Opens the working devices and formats new ones, as {@link DeviceLayout} decides.
+     *
+     * @param indexFiles maximum open files of each device's index
+     * @throws OperatorException if a device that is not broken cannot be opened
+     */
     static DeviceSet open(
             NodeConfiguration configuration,
             NodeDirectory directory,
@@ -181,8 +182,9 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
- * Sets the pools whose new writes are compressed. Until the first call nothing is, which is harmless.
- */
+     * Sets the pools whose new writes are compressed. Until the first call nothing is, which is
+     * harmless.
+     */
     void compress(Set<Integer> pools) {
         compressedPools = Set.copyOf(pools);
     }
@@ -217,9 +219,7 @@ final class DeviceSet implements AutoCloseable {
         LOG.error("device {} in {} is taken out: {}", slot.id, slot.path, reason);
     }
 
-    /**
- * Takes newly failed devices out of service; returns whether there were any.
- */
+    /** Takes newly failed devices out of service; returns whether there were any. */
     synchronized boolean takeOutFailed() {
         boolean any = false;
         for (Slot slot : slots) {
@@ -232,9 +232,7 @@ final class DeviceSet implements AutoCloseable {
         return any;
     }
 
-    /**
- * The devices that are not known to have failed.
- */
+    /** The devices that are not known to have failed. */
     synchronized List<ChunkDevice> working() {
         List<ChunkDevice> working = new ArrayList<>();
         for (Slot slot : slots) {
@@ -245,9 +243,7 @@ final class DeviceSet implements AutoCloseable {
         return working;
     }
 
-    /**
- * Bytes of writes that are queued for the disks. Does not block.
- */
+    /** Bytes of writes that are queued for the disks. Does not block. */
     long pendingBytes() {
         long bytes = 0;
         for (Slot slot : slots) {
@@ -257,9 +253,7 @@ final class DeviceSet implements AutoCloseable {
         return bytes;
     }
 
-    /**
- * The size of each working device, in bytes.
- */
+    /** The size of each working device, in bytes. */
     SequencedMap<DeviceId, Long> capacities() {
         LinkedHashMap<DeviceId, Long> capacities = new LinkedHashMap<>();
         for (ChunkDevice device : working()) {
@@ -268,9 +262,7 @@ final class DeviceSet implements AutoCloseable {
         return capacities;
     }
 
-    /**
- * All devices, including failed ones.
- */
+    /** All devices, including failed ones. */
     synchronized List<LocalDevice> all() {
         List<LocalDevice> all = new ArrayList<>();
         for (Slot slot : slots) {
@@ -289,9 +281,11 @@ final class DeviceSet implements AutoCloseable {
     }
 
     /**
- * Replaces a failed device with an empty one. The directory's contents are moved aside, never deleted; a new disk may have been mounted there.
- * @throws DeviceException if there is no such device, it works, or the directory cannot be used
- */
+     * Replaces a failed device with an empty one. The directory's contents are moved aside, never
+     * deleted; a new disk may have been mounted there.
+     *
+     * @throws DeviceException if there is no such device, it works, or the directory cannot be used
+     */
     ChunkDevice replace(DeviceId id) {
         Slot slot;
         ChunkDevice old;
