@@ -19,7 +19,7 @@ final class DeviceCommand {
                             + " is filled from the other replicas.")
     void replace(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
             @Parameters(
                             paramLabel = "DEVICE",
@@ -31,9 +31,9 @@ final class DeviceCommand {
                                     "Replace it even if it holds the only up-to-date replica of"
                                             + " some data.")
                     boolean force) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "set aside what is left on device " + device + " of node " + node, false),
                 "POST",
                 "/v1/nodes/" + node + "/devices/" + device + "/replace",

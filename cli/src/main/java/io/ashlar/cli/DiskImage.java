@@ -32,7 +32,7 @@ final class DiskImage {
     /**
      * @param name for messages
      * @param file null for standard input
-     * @param bytes the file's size; {@link PlainContents#UNKNOWN} for a pipe
+     * @param bytes the file's size; {@link RawSource#UNKNOWN} for a pipe
      * @param start the first bytes
      * @param end the last bytes, if available
      * @param typed the user's command line
@@ -61,37 +61,37 @@ final class DiskImage {
      * @param all the source, from its first byte
      * @throws CliException with instructions, if it must be unpacked first
      */
-    @Nullable PlainContents disk(InputStream all) throws IOException {
+    @Nullable RawSource disk(InputStream all) throws IOException {
         ImageKind kind = ImageKind.of(start, end);
         if (kind == null) {
             VhdFooter footer = VhdFooter.atEndOf(end);
             return footer == null || file == null ? null : fixedVhd(footer, file, all);
         }
-        if (kind.way() == ImageKind.Way.FILTER) {
+        if (kind.extraction() == ImageKind.Extraction.FILTER) {
             throw compressed(kind);
         }
-        if (kind.way() == ImageKind.Way.NONE) {
+        if (kind.extraction() == ImageKind.Extraction.NONE) {
             throw CliException.failed(
                     name
                             + " is "
-                            + kind.words()
+                            + kind.description()
                             + ", not a disk; import the disk files that it names"
                             + OR_PLAIN);
         }
-        if (file == null || bytes == PlainContents.UNKNOWN) {
+        if (file == null || bytes == RawSource.UNKNOWN) {
             throw CliException.failed(
                     name
                             + " is "
-                            + kind.words()
+                            + kind.description()
                             + ", which cannot be read from a pipe; write it to a file, and import"
                             + " that"
                             + OR_PLAIN);
         }
-        if (kind.way() == ImageKind.Way.ARCHIVE) {
+        if (kind.extraction() == ImageKind.Extraction.ARCHIVE) {
             throw CliException.failed(
                     name
                             + " is "
-                            + kind.words()
+                            + kind.description()
                             + ", not a disk; unpack it, and import the disk that is in it: "
                             + kind.program()
                             + " "
@@ -104,7 +104,7 @@ final class DiskImage {
     // ---- images
 
     /** A fixed VHD is raw data plus a footer. */
-    private PlainContents fixedVhd(VhdFooter footer, Path image, InputStream all)
+    private RawSource fixedVhd(VhdFooter footer, Path image, InputStream all)
             throws IOException {
         if (footer.type() != VhdFooter.FIXED
                 || footer.bytes() <= 0
@@ -115,15 +115,15 @@ final class DiskImage {
                             + OR_PLAIN);
         }
         tell("a fixed VHD image; its footer is left out" + OR_PLAIN);
-        return new PlainContents(
+        return new RawSource(
                 name,
                 footer.bytes(),
-                PlainContents.print(start, image),
+                RawSource.fingerprint(start, image),
                 () -> new FirstBytes(all, footer.bytes()));
     }
 
     /** Converts the image with qemu-img, through a temporary file. */
-    private PlainContents byQemu(ImageKind kind, Path image) throws IOException {
+    private RawSource byQemu(ImageKind kind, Path image) throws IOException {
         VhdFooter footer = VhdFooter.of(start);
         if (footer != null && footer.type() == VhdFooter.DIFFERENCING) {
             throw CliException.failed(
@@ -133,13 +133,13 @@ final class DiskImage {
                             + " import the result");
         }
         QemuImg.check(
-                name + " is " + kind.words() + ", which is read by", "import its plain contents");
+                name + " is " + kind.description() + ", which is read by", "import its plain contents");
         long diskBytes = QemuImg.diskBytes(image, kind.program());
-        tell(kind.words() + ", which qemu-img unpacks" + OR_PLAIN);
-        return new PlainContents(
+        tell(kind.description() + ", which qemu-img unpacks" + OR_PLAIN);
+        return new RawSource(
                 name,
                 diskBytes,
-                PlainContents.print(start, image),
+                RawSource.fingerprint(start, image),
                 () -> {
                     Path raw = besides(image);
                     raw.toFile().deleteOnExit();
@@ -170,7 +170,7 @@ final class DiskImage {
                 kind.program() + (file == null ? "" : " " + TypedCommand.quote(file.toString()));
         String missing = "";
         ImageKind inner = null;
-        if (file != null && bytes != PlainContents.UNKNOWN) {
+        if (file != null && bytes != RawSource.UNKNOWN) {
             try {
                 inner = kindInside(kind.program(), file);
             } catch (IOException e) {
@@ -188,7 +188,7 @@ final class DiskImage {
             Path unpacked = QemuImg.fresh(file);
             how =
                     "and has "
-                            + inner.words()
+                            + inner.description()
                             + " in it; unpack that first: "
                             + unpack
                             + " > "
@@ -204,7 +204,7 @@ final class DiskImage {
                             + typed.with("-")
                             + (hasSize ? "" : " --size \"$(" + unpack + " | wc -c)\"");
         }
-        return CliException.failed(name + " is " + kind.words() + ", " + how + missing + OR_PLAIN);
+        return CliException.failed(name + " is " + kind.description() + ", " + how + missing + OR_PLAIN);
     }
 
     /** The kind of image in a compressed file; null for raw data. */

@@ -78,7 +78,7 @@ final class Export {
     }
 
     private final ApiClient client;
-    private final PatientClient patient;
+    private final RetryingClient retrying;
     private final PrintWriter err;
     private final String volume;
     private final @Nullable String named;
@@ -104,7 +104,7 @@ final class Export {
             boolean clear) {
         int at = what.indexOf('@');
         this.client = client;
-        this.patient = new PatientClient(client);
+        this.retrying = new RetryingClient(client);
         this.err = err;
         this.volume = at < 0 ? what : what.substring(0, at);
         this.named = at < 0 ? null : what.substring(at + 1);
@@ -124,7 +124,7 @@ final class Export {
         }
         try {
             SnapshotSchemas.Snapshot seen =
-                    patient.get(snapshot.path(), SnapshotSchemas.Snapshot.class);
+                    retrying.get(snapshot.path(), SnapshotSchemas.Snapshot.class);
             tellIfInClear("standard output");
             OutputStream out = new BufferedOutputStream(pipe, 1 << 16);
             ExportSink sink =
@@ -160,7 +160,7 @@ final class Export {
         if (Files.exists(file)) {
             throw CliException.failed(file + " already exists; remove it, or name another file");
         }
-        FileTrouble.checkDirectoryOf(file);
+        OutputFiles.checkDirectoryOf(file);
         if (format == Format.qcow2) {
             QemuImg.check("qcow2 is written by", "export raw");
         }
@@ -184,7 +184,7 @@ final class Export {
         Thread atEnd = Thread.ofPlatform().unstarted(() -> leave(part, file, snapshot, isOwn));
         Runtime.getRuntime().addShutdownHook(atEnd);
         try {
-            JsonNode json = patient.get(snapshot.path());
+            JsonNode json = retrying.get(snapshot.path());
             SnapshotSchemas.Snapshot seen = Views.of(json, SnapshotSchemas.Snapshot.class);
             tellIfInClear(file.toString());
             String summary = "it was all there";
@@ -214,7 +214,7 @@ final class Export {
     private void checkSame(Path part, Begun begun, SnapshotName snapshot) {
         String why;
         try {
-            if (patient.get(snapshot.path(), SnapshotSchemas.Snapshot.class)
+            if (retrying.get(snapshot.path(), SnapshotSchemas.Snapshot.class)
                     .id()
                     .equals(begun.id())) {
                 return;
@@ -240,13 +240,13 @@ final class Export {
     /** On interruption, deletes the temporary snapshot unless a resume needs it. */
     private void leave(Path part, Path file, SnapshotName snapshot, boolean isOwn) {
         if (Files.exists(part)) {
-            tellHowToGoOn(snapshot, isOwn);
+            printResumeHint(snapshot, isOwn);
         } else if (isOwn && !(format == Format.stream && Files.exists(file))) {
             drop(snapshot);
         }
     }
 
-    private void tellHowToGoOn(SnapshotName snapshot, boolean isOwn) {
+    private void printResumeHint(SnapshotName snapshot, boolean isOwn) {
         err.println(
                 "ashlar: not finished; repeat the command with --resume to continue"
                         + (isOwn
@@ -275,7 +275,7 @@ final class Export {
         } else {
             PrivateFile.name(part, file);
         }
-        Files.deleteIfExists(RawFile.Note.path(part));
+        Files.deleteIfExists(RawFile.Checkpoint.path(part));
     }
 
     /** Names snapshots by id, because a name can be reused meanwhile. */
@@ -286,7 +286,7 @@ final class Export {
         SnapshotSchemas.Snapshot older = older();
         try {
             if (start < seen.bytes()) {
-                new SnapshotReader(patient, snapshot, sink, progress)
+                new SnapshotReader(retrying, snapshot, sink, progress)
                         .run(older == null ? null : older.id().toString(), start);
             } else {
                 sink.finish();
@@ -305,7 +305,7 @@ final class Export {
             throws IOException {
         if (format != Format.stream) {
             long position = begun == null ? 0 : begun.position();
-            var note = new RawFile.Note(seen.name(), seen.id(), position, isOwn);
+            var note = new RawFile.Checkpoint(seen.name(), seen.id(), position, isOwn);
             return RawFile.open(part, note, seen.bytes());
         }
         StreamReader read = begun == null ? null : begun.stream();
@@ -359,7 +359,7 @@ final class Export {
 
     /** Null if too little was written to resume. */
     private static @Nullable Begun begunRaw(Path part) throws IOException {
-        RawFile.Note note = RawFile.Note.of(part);
+        RawFile.Checkpoint note = RawFile.Checkpoint.of(part);
         if (note == null) {
             return null;
         }
@@ -420,7 +420,7 @@ final class Export {
     private VolumeSchemas.Volume source() {
         if (source == null) {
             source =
-                    patient.get(
+                    retrying.get(
                             "/v1/volumes/" + ApiClient.segment(volume), VolumeSchemas.Volume.class);
         }
         return source;
@@ -467,7 +467,7 @@ final class Export {
     private SnapshotSchemas.@Nullable Snapshot older() {
         if (from != null && older == null) {
             older =
-                    patient.get(
+                    retrying.get(
                             new SnapshotName(volume, from).path(), SnapshotSchemas.Snapshot.class);
         }
         return older;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Iterates over a snapshot's allocated or changed extents, fetching them page by page. */
 final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
-    private final PatientClient client;
+    private final RetryingClient client;
     private final String path;
     private Iterator<SnapshotSchemas.Extent> page = List.<SnapshotSchemas.Extent>of().iterator();
     private @Nullable Long next;
@@ -17,7 +17,7 @@ final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
      * @param from the base snapshot; null for all allocated extents
      * @param offset where to start, in bytes
      */
-    ExtentPages(PatientClient client, SnapshotName snapshot, @Nullable String from, long offset) {
+    ExtentPages(RetryingClient client, SnapshotName snapshot, @Nullable String from, long offset) {
         this.client = client;
         this.path =
                 snapshot.path()

@@ -322,11 +322,11 @@ final class HostCommand {
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete host " + host + " and its secrets", false),
+                new Confirmation.Action("delete host " + host + " and its secrets", false),
                 "DELETE",
                 PATH + ApiClient.segment(host),
                 null,

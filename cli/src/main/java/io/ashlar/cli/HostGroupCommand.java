@@ -63,13 +63,13 @@ final class HostGroupCommand {
             description = "Remove a host from a group; it loses access to the group's volumes.")
     void remove(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "GROUP", description = "The group.") String group,
             @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
                     String host) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "take from host " + host + " what it sees by group " + group, false),
                 "DELETE",
                 member(group, host),
@@ -82,11 +82,11 @@ final class HostGroupCommand {
             description = "Delete a group that has no mappings; its hosts are kept.")
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "GROUP", description = "Its name.") String group) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("forget host group " + group, false),
+                new Confirmation.Action("forget host group " + group, false),
                 "DELETE",
                 PATH + ApiClient.segment(group),
                 null,

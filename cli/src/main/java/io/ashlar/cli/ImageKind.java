@@ -10,41 +10,41 @@ import org.jspecify.annotations.Nullable;
  * The image and container formats that an import recognizes by their contents, not by file name.
  */
 enum ImageKind {
-    QCOW2("a qcow2 image", Way.QEMU, "qcow2", 0, "QFI\u00FB\0\0\0\2", "QFI\u00FB\0\0\0\3"),
-    QCOW("a qcow image", Way.QEMU, "qcow", 0, "QFI\u00FB\0\0\0\1"),
-    QED("a QED image", Way.QEMU, "qed", 0, "QED\0"),
-    VMDK("a VMDK image", Way.QEMU, "vmdk", 0, "KDMV", "COWD", "# Disk DescriptorFile"),
-    VHDX("a VHDX image", Way.QEMU, "vhdx", 0, "vhdxfile"),
-    VHD("a VHD image", Way.QEMU, "vpc", 0, "conectix"),
-    VDI("a VDI image", Way.QEMU, "vdi", 0x40, "\u007F\u0010\u00DA\u00BE"),
+    QCOW2("a qcow2 image", Extraction.QEMU, "qcow2", 0, "QFI\u00FB\0\0\0\2", "QFI\u00FB\0\0\0\3"),
+    QCOW("a qcow image", Extraction.QEMU, "qcow", 0, "QFI\u00FB\0\0\0\1"),
+    QED("a QED image", Extraction.QEMU, "qed", 0, "QED\0"),
+    VMDK("a VMDK image", Extraction.QEMU, "vmdk", 0, "KDMV", "COWD", "# Disk DescriptorFile"),
+    VHDX("a VHDX image", Extraction.QEMU, "vhdx", 0, "vhdxfile"),
+    VHD("a VHD image", Extraction.QEMU, "vpc", 0, "conectix"),
+    VDI("a VDI image", Extraction.QEMU, "vdi", 0x40, "\u007F\u0010\u00DA\u00BE"),
     PARALLELS(
-            "a Parallels image", Way.QEMU, "parallels", 0, "WithoutFreeSpace", "WithouFreSpacExt"),
-    BOCHS("a Bochs image", Way.QEMU, "bochs", 0, "Bochs Virtual HD Image"),
-    CLOOP("a cloop image", Way.QEMU, "cloop", 0, "#!/bin/sh\n#V2.0 Format\nmodprobe cloop"),
-    DMG("a DMG image", Way.QEMU, "dmg", 0),
-    GZIP("compressed", Way.FILTER, "gzip -dc", 0, "\u001F\u008B\b", "\u001F\u009D"),
-    XZ("compressed", Way.FILTER, "xz -dc", 0, "\u00FD7zXZ\0"),
+            "a Parallels image", Extraction.QEMU, "parallels", 0, "WithoutFreeSpace", "WithouFreSpacExt"),
+    BOCHS("a Bochs image", Extraction.QEMU, "bochs", 0, "Bochs Virtual HD Image"),
+    CLOOP("a cloop image", Extraction.QEMU, "cloop", 0, "#!/bin/sh\n#V2.0 Format\nmodprobe cloop"),
+    DMG("a DMG image", Extraction.QEMU, "dmg", 0),
+    GZIP("compressed", Extraction.FILTER, "gzip -dc", 0, "\u001F\u008B\b", "\u001F\u009D"),
+    XZ("compressed", Extraction.FILTER, "xz -dc", 0, "\u00FD7zXZ\0"),
     /** LZMA has no magic number: match the usual properties, then an unknown or plausible size. */
     LZMA(
             "compressed",
-            Way.FILTER,
+            Extraction.FILTER,
             "xz -dc",
             0,
             "]\0\0??" + "\u00FF".repeat(8),
             "]\0\0????????\0\0\0"),
     /** Also matches the skippable frame that pzstd writes first. */
-    ZSTD("compressed", Way.FILTER, "zstd -dc", 0, "(\u00B5/\u00FD", "?*M\u0018"),
-    BZIP2("compressed", Way.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
-    LZ4("compressed", Way.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
-    LZIP("compressed", Way.FILTER, "lzip -dc", 0, "LZIP"),
-    TAR("a tar archive (OVA files are, too)", Way.ARCHIVE, "tar -xvkf", 0),
-    ZIP("a zip archive", Way.ARCHIVE, "unzip", 0, "PK\u0003\u0004"),
-    SEVEN_ZIP("a 7z archive", Way.ARCHIVE, "7z x", 0, "7z\u00BC\u00AF\u0027\u001C"),
-    RAR("a rar archive", Way.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
-    OVF("the OVF description of a virtual machine", Way.NONE, "", 0);
+    ZSTD("compressed", Extraction.FILTER, "zstd -dc", 0, "(\u00B5/\u00FD", "?*M\u0018"),
+    BZIP2("compressed", Extraction.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
+    LZ4("compressed", Extraction.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
+    LZIP("compressed", Extraction.FILTER, "lzip -dc", 0, "LZIP"),
+    TAR("a tar archive (OVA files are, too)", Extraction.ARCHIVE, "tar -xvkf", 0),
+    ZIP("a zip archive", Extraction.ARCHIVE, "unzip", 0, "PK\u0003\u0004"),
+    SEVEN_ZIP("a 7z archive", Extraction.ARCHIVE, "7z x", 0, "7z\u00BC\u00AF\u0027\u001C"),
+    RAR("a rar archive", Extraction.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
+    OVF("the OVF description of a virtual machine", Extraction.NONE, "", 0);
 
     /** How the disk contents are extracted. */
-    enum Way {
+    enum Extraction {
         /** {@code qemu-img} reads it. */
         QEMU,
         /** A decompressor writes them to a pipe. */
@@ -65,24 +65,24 @@ enum ImageKind {
     private static final int TAR_CHECKSUM = 148;
     private static final int TAR_CHECKSUM_END = TAR_CHECKSUM + 8;
 
-    private final String words;
-    private final Way way;
+    private final String description;
+    private final Extraction extraction;
     private final String program;
     private final int offset;
-    private final String[] signs;
+    private final String[] signatures;
 
     /**
-     * @param words completes "it is ..."
+     * @param description completes "it is ..."
      * @param program the {@code qemu-img} format, or the command that unpacks the file
      * @param offset of the signature
-     * @param signs the signatures, one byte per character; a question mark matches any byte
+     * @param signatures the signatures, one byte per character; a question mark matches any byte
      */
-    ImageKind(String words, Way way, String program, int offset, String... signs) {
-        this.words = words;
-        this.way = way;
+    ImageKind(String description, Extraction extraction, String program, int offset, String... signatures) {
+        this.description = description;
+        this.extraction = extraction;
         this.program = program;
         this.offset = offset;
-        this.signs = signs;
+        this.signatures = signatures;
     }
 
     /**
@@ -92,7 +92,7 @@ enum ImageKind {
      */
     static @Nullable ImageKind of(byte[] start, byte[] end) {
         for (ImageKind kind : values()) {
-            for (String sign : kind.signs) {
+            for (String sign : kind.signatures) {
                 if (hasSign(start, kind.offset, sign)) {
                     return kind;
                 }
@@ -170,12 +170,12 @@ enum ImageKind {
         return told.matches(" *0*" + Integer.toOctalString(sum) + "[ \0]*");
     }
 
-    String words() {
-        return words;
+    String description() {
+        return description;
     }
 
-    Way way() {
-        return way;
+    Extraction extraction() {
+        return extraction;
     }
 
     String program() {

@@ -63,24 +63,24 @@ final class Import {
     record Result(JsonNode answer, String text) {}
 
     private final ApiClient client;
-    private final PatientClient patient;
+    private final RetryingClient retrying;
     private final PrintWriter err;
-    private final Caution caution;
+    private final Confirmation confirmation;
     private final Wanted wanted;
     private final String path;
 
-    Import(ApiClient client, PrintWriter err, Caution caution, Wanted wanted) {
+    Import(ApiClient client, PrintWriter err, Confirmation confirmation, Wanted wanted) {
         this.client = client;
-        this.patient = new PatientClient(client);
+        this.retrying = new RetryingClient(client);
         this.err = err;
-        this.caution = caution;
+        this.confirmation = confirmation;
         this.wanted = wanted;
         this.path = "/v1/volumes/" + ApiClient.segment(wanted.volume()) + "/import";
     }
 
     Result fromFile(Path file) {
         try {
-            long bytes = PlainContents.bytesOf(file);
+            long bytes = RawSource.bytesOf(file);
             if (!Files.isReadable(file)) {
                 throw new AccessDeniedException(file.toString());
             }
@@ -95,7 +95,7 @@ final class Import {
 
     Result fromPipe(InputStream in) {
         try {
-            return from(in, "standard input", PlainContents.UNKNOWN, null);
+            return from(in, "standard input", RawSource.UNKNOWN, null);
         } catch (IOException e) {
             throw CliException.failed("cannot read standard input: " + Reason.of(e));
         }
@@ -107,24 +107,24 @@ final class Import {
      */
     private Result from(InputStream in, String name, long bytes, @Nullable Path file)
             throws IOException {
-        byte[] start = in.readNBytes(PlainContents.START_BYTES);
+        byte[] start = in.readNBytes(RawSource.START_BYTES);
         InputStream all =
                 new BufferedInputStream(
                         new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
         if (StreamReader.isStream(start) && !wanted.isPlain()) {
-            return fromStream(all, name, bytes == PlainContents.UNKNOWN);
+            return fromStream(all, name, bytes == RawSource.UNKNOWN);
         }
         if (!wanted.isPlain()) {
-            byte[] end = file == null ? new byte[0] : PlainContents.endOf(file, bytes);
+            byte[] end = file == null ? new byte[0] : RawSource.endOf(file, bytes);
             var image = new DiskImage(name, file, bytes, start, end, wanted.typed(), err);
-            PlainContents disk = image.disk(all);
+            RawSource disk = image.disk(all);
             if (disk != null) {
                 return fromRaw(disk);
             }
         }
-        String print = file == null ? PlainContents.print(start) : PlainContents.print(start, file);
-        PlainContents contents = new PlainContents(name, bytes, print, () -> all);
-        if (start.length < PlainContents.START_BYTES) {
+        String print = file == null ? RawSource.fingerprint(start) : RawSource.fingerprint(start, file);
+        RawSource contents = new RawSource(name, bytes, print, () -> all);
+        if (start.length < RawSource.START_BYTES) {
             checkLength(contents, start.length); // before a volume is created
         }
         return fromRaw(contents);
@@ -156,7 +156,7 @@ final class Import {
                         header.snapshot().name(),
                         wanted.resume(),
                         encrypted);
-        if (caution.isDryRun()) {
+        if (confirmation.isDryRun()) {
             return tried(request);
         }
         if (header.base().isPresent()) {
@@ -165,7 +165,7 @@ final class Import {
         SnapshotSchemas.Import begun = begin(request);
         Thread atEnd = tellAtEnd();
         Progress progress = new Progress(err, begun.position(), header.volumeBytes());
-        try (VolumeWriter writer = new VolumeWriter(patient, path, begun, progress)) {
+        try (VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
             boolean isOver = false;
             while (!isOver) {
                 switch (reader.next()) {
@@ -181,7 +181,7 @@ final class Import {
         } catch (EOFException e) {
             progress.end();
             if (isPipe) {
-                tellHowToGoOn();
+                printResumeHint();
                 throw CliException.failed(
                         "the stream is truncated; none of it was applied to volume "
                                 + wanted.volume());
@@ -194,7 +194,7 @@ final class Import {
             throw refused(name, e);
         } catch (CliException e) {
             progress.end();
-            tellHowToGoOn();
+            printResumeHint();
             throw e;
         } finally {
             Runtime.getRuntime().removeShutdownHook(atEnd);
@@ -225,7 +225,7 @@ final class Import {
 
     // ---- raw data
 
-    private Result fromRaw(PlainContents contents) throws IOException {
+    private Result fromRaw(RawSource contents) throws IOException {
         Long bytes =
                 wanted.bytes() != null
                         ? wanted.bytes()
@@ -240,7 +240,7 @@ final class Import {
         }
         UUID stream =
                 UUID.nameUUIDFromBytes(
-                        ("raw/" + whole + "/" + contents.print()).getBytes(StandardCharsets.UTF_8));
+                        ("raw/" + whole + "/" + contents.fingerprint()).getBytes(StandardCharsets.UTF_8));
         var request =
                 new SnapshotSchemas.BeginImport(
                         stream,
@@ -251,14 +251,14 @@ final class Import {
                         null,
                         wanted.resume(),
                         wanted.encrypted());
-        if (caution.isDryRun()) {
+        if (confirmation.isDryRun()) {
             return tried(request);
         }
         SnapshotSchemas.Import begun = begin(request);
         Thread atEnd = tellAtEnd();
         Progress progress = new Progress(err, begun.position(), whole);
         try (InputStream in = open(contents, begun);
-                VolumeWriter writer = new VolumeWriter(patient, path, begun, progress)) {
+                VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
             long came = copy(in, writer, begun.position(), contents, whole);
             writer.finish();
             checkLength(contents, came);
@@ -268,7 +268,7 @@ final class Import {
             throw refused(contents.name(), e);
         } catch (CliException | IOException e) {
             progress.end();
-            tellHowToGoOn();
+            printResumeHint();
             throw e;
         } finally {
             Runtime.getRuntime().removeShutdownHook(atEnd);
@@ -280,7 +280,7 @@ final class Import {
     }
 
     /** An unreadable source cancels a new import, so that no partial volume remains. */
-    private static InputStream open(PlainContents contents, SnapshotSchemas.Import begun)
+    private static InputStream open(RawSource contents, SnapshotSchemas.Import begun)
             throws IOException {
         try {
             return contents.opener().open();
@@ -293,8 +293,8 @@ final class Import {
     }
 
     /** Detects truncation: a pipe can end early, and a file can shrink during the import. */
-    private void checkLength(PlainContents contents, long came) {
-        if (contents.bytes() != PlainContents.UNKNOWN && came < contents.bytes()) {
+    private void checkLength(RawSource contents, long came) {
+        if (contents.bytes() != RawSource.UNKNOWN && came < contents.bytes()) {
             throw CliException.failed(
                     "%s ended after %s of its %s bytes; import it when nothing changes it"
                             .formatted(contents.name(), came, contents.bytes()));
@@ -322,7 +322,7 @@ final class Import {
      *     data
      */
     private long copy(
-            InputStream in, VolumeWriter writer, long start, PlainContents contents, long end)
+            InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
             throws IOException {
         long came = 0;
         byte[] last = new byte[0];
@@ -365,8 +365,8 @@ final class Import {
     }
 
     /** A fixed VHD from a pipe is only recognizable at its end. */
-    private void checkEnd(PlainContents contents, byte[] last) throws WireFormatException {
-        if (contents.bytes() == PlainContents.UNKNOWN
+    private void checkEnd(RawSource contents, byte[] last) throws WireFormatException {
+        if (contents.bytes() == RawSource.UNKNOWN
                 && !wanted.isPlain()
                 && VhdFooter.atEndOf(last) != null) {
             throw new WireFormatException(
@@ -388,7 +388,7 @@ final class Import {
                                 + wanted.volume()
                                 + ", and bring it up to snapshot "
                                 + request.snapshot();
-        return new Result(answer, Caution.would(new Caution.Deed(what, false)));
+        return new Result(answer, Confirmation.would(new Confirmation.Action(what, false)));
     }
 
     /**
@@ -409,7 +409,7 @@ final class Import {
             String what =
                     "keep the hosts of volume %s (%s) from using it until the import is over"
                             .formatted(wanted.volume(), hosts);
-            caution.confirm(new Caution.Deed(what, true));
+            confirmation.confirm(new Confirmation.Action(what, true));
         }
     }
 
@@ -445,18 +445,18 @@ final class Import {
         try {
             client.change("DELETE", path, null);
         } catch (CliException e) {
-            tellHowToGoOn();
+            printResumeHint();
             throw e;
         }
     }
 
     private Thread tellAtEnd() {
-        Thread atEnd = Thread.ofPlatform().unstarted(this::tellHowToGoOn);
+        Thread atEnd = Thread.ofPlatform().unstarted(this::printResumeHint);
         Runtime.getRuntime().addShutdownHook(atEnd);
         return atEnd;
     }
 
-    private void tellHowToGoOn() {
+    private void printResumeHint() {
         err.println(
                 "ashlar: not finished, and no host can use volume "
                         + wanted.volume()

@@ -33,7 +33,7 @@ final class ImportCommand implements Runnable {
 
     @Mixin
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private Caution caution;
+    private Confirmation confirmation;
 
     @Parameters(
             index = "0",
@@ -106,20 +106,20 @@ final class ImportCommand implements Runnable {
                     cancel ? "--cancel takes the volume alone" : "name the volume after the file");
         }
         if (volume == null) {
-            giveUp(file);
+            cancelImport(file);
             return;
         }
         var typed =
                 new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
         var wanted =
                 new Import.Wanted(volume, pool, bytes(), resume, encrypted, plain, zeroRest, typed);
-        var job = new Import(connection.client(), spec.commandLine().getErr(), caution, wanted);
+        var job = new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
         Import.Result result =
                 file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
         connection.print(result.answer(), result::text);
     }
 
-    private void giveUp(String name) {
+    private void cancelImport(String name) {
         ApiClient client = connection.client();
         String path = "/v1/volumes/" + ApiClient.segment(name);
         VolumeSchemas.Volume seen = client.get(path, VolumeSchemas.Volume.class);
@@ -141,9 +141,9 @@ final class ImportCommand implements Runnable {
                                 isNew
                                         ? ", and delete the volume, which was created for it"
                                         : "; the volume reverts to its previous contents");
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(what, true),
+                new Confirmation.Action(what, true),
                 "DELETE",
                 path + "/import",
                 null,

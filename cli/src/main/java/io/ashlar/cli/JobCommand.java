@@ -43,14 +43,14 @@ final class JobCommand {
     void pause(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        wish(connection, job, "pause");
+        change(connection, job, "pause");
     }
 
     @Command(name = "resume", description = "Resume a paused job.")
     void resume(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        wish(connection, job, "resume");
+        change(connection, job, "resume");
     }
 
     @Command(
@@ -62,11 +62,11 @@ final class JobCommand {
     void cancel(
             @Mixin Connection connection,
             @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
-        wish(connection, job, "cancel");
+        change(connection, job, "cancel");
     }
 
-    private static void wish(Connection connection, long job, String wish) {
-        JsonNode json = connection.client().change("POST", "/v1/jobs/" + job + "/" + wish, null);
+    private static void change(Connection connection, long job, String change) {
+        JsonNode json = connection.client().change("POST", "/v1/jobs/" + job + "/" + change, null);
         connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
     }
 

@@ -96,7 +96,7 @@ final class NodeCommand {
     void cordon(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        wish(connection, node, "CORDONED", "is cordoned: it gets nothing new");
+        setState(connection, node, "CORDONED", "is cordoned: it gets nothing new");
     }
 
     @Command(
@@ -109,7 +109,7 @@ final class NodeCommand {
     void drain(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        wish(connection, node, "DRAINING", "drains; 'ashlar job list' tells how far it is");
+        setState(connection, node, "DRAINING", "drains; 'ashlar job list' tells how far it is");
     }
 
     @Command(
@@ -118,7 +118,7 @@ final class NodeCommand {
     void uncordon(
             @Mixin Connection connection,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        wish(connection, node, "ACTIVE", "is active");
+        setState(connection, node, "ACTIVE", "is active");
     }
 
     @Command(
@@ -130,21 +130,21 @@ final class NodeCommand {
     void replace(
             @Mixin Connection connection,
             @Parameters(paramLabel = "OLD", description = "Id of the node to replace.") int node,
-            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.") int heir) {
+            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.") int successor) {
         JsonNode json =
                 connection
                         .client()
                         .change(
                                 "POST",
                                 "/v1/nodes/" + node + "/replace",
-                                new NodeSchemas.ReplaceNode(heir));
+                                new NodeSchemas.ReplaceNode(successor));
         connection.print(
                 json,
                 () ->
                         "node "
                                 + node
                                 + " drains, and node "
-                                + heir
+                                + successor
                                 + " takes its place\n"
                                 + StatusText.left(Views.of(json, NodeSchemas.Node.class)));
     }
@@ -207,7 +207,7 @@ final class NodeCommand {
                         + "'; 'ashlar node drain' empties a node");
     }
 
-    private static void wish(Connection connection, int node, String state, String said) {
+    private static void setState(Connection connection, int node, String state, String said) {
         JsonNode json =
                 connection
                         .client()
@@ -242,11 +242,11 @@ final class NodeCommand {
     @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")
     void remove(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("forget node " + node, false),
+                new Confirmation.Action("forget node " + node, false),
                 "DELETE",
                 "/v1/nodes/" + node,
                 null,

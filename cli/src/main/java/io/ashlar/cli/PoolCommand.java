@@ -88,11 +88,11 @@ final class PoolCommand {
             })
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete pool " + name, true),
+                new Confirmation.Action("delete pool " + name, true),
                 "DELETE",
                 PATH + "/" + ApiClient.segment(name),
                 null,

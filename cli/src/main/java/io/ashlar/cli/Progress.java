@@ -33,7 +33,7 @@ final class Progress {
         this.out = out;
         this.start = start;
         this.end = end;
-        this.isTerminal = Terminal.isThere();
+        this.isTerminal = Terminal.isPresent();
     }
 
     /**

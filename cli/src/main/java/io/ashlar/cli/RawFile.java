@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class RawFile implements ExportSink {
     /** The file is fsynced and checkpointed after this much data. */
-    private static final long NOTE_BYTES = 256L << 20;
+    private static final long CHECKPOINT_BYTES = 256L << 20;
 
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
@@ -31,20 +31,20 @@ final class RawFile implements ExportSink {
      * @param id the snapshot's id
      * @param wasTaken whether the snapshot was taken for the export, and is deleted after it
      */
-    record Note(String snapshot, UUID id, long position, boolean wasTaken) {
-        Note at(long now) {
-            return new Note(snapshot, id, now, wasTaken);
+    record Checkpoint(String snapshot, UUID id, long position, boolean wasTaken) {
+        Checkpoint at(long now) {
+            return new Checkpoint(snapshot, id, now, wasTaken);
         }
 
         /** Reads a file's checkpoint; null if there is none. */
-        static @Nullable Note of(Path file) throws IOException {
-            Path note = path(file);
-            if (!Files.exists(note)) {
+        static @Nullable Checkpoint of(Path file) throws IOException {
+            Path checkpoint = path(file);
+            if (!Files.exists(checkpoint)) {
                 return null;
             }
             try {
-                JsonNode json = MAPPER.readTree(Files.readAllBytes(note));
-                return MAPPER.treeToValue(json, Note.class);
+                JsonNode json = MAPPER.readTree(Files.readAllBytes(checkpoint));
+                return MAPPER.treeToValue(json, Checkpoint.class);
             } catch (JacksonException e) {
                 return null;
             }
@@ -56,11 +56,11 @@ final class RawFile implements ExportSink {
     }
 
     private final Path file;
-    private final Note begun;
+    private final Checkpoint begun;
     private final FileChannel channel;
-    private long sinceNote;
+    private long sinceCheckpoint;
 
-    private RawFile(Path file, Note begun, FileChannel channel) {
+    private RawFile(Path file, Checkpoint begun, FileChannel channel) {
         this.file = file;
         this.begun = begun;
         this.channel = channel;
@@ -70,7 +70,7 @@ final class RawFile implements ExportSink {
      * @param begun the checkpoint; at position 0 the file is recreated
      * @param bytes the volume's size
      */
-    static RawFile open(Path file, Note begun, long bytes) throws IOException {
+    static RawFile open(Path file, Checkpoint begun, long bytes) throws IOException {
         FileChannel channel =
                 begun.position() == 0
                         ? PrivateFile.create(file)
@@ -79,7 +79,7 @@ final class RawFile implements ExportSink {
         if (channel.size() < bytes) {
             channel.write(ByteBuffer.allocate(1), bytes - 1); // extends the file with a hole
         }
-        raw.note(begun.position());
+        raw.checkpoint(begun.position());
         return raw;
     }
 
@@ -90,20 +90,20 @@ final class RawFile implements ExportSink {
         while (buffer.hasRemaining()) {
             at += channel.write(buffer, at);
         }
-        sinceNote += data.length();
-        if (sinceNote >= NOTE_BYTES) {
-            note(at);
+        sinceCheckpoint += data.length();
+        if (sinceCheckpoint >= CHECKPOINT_BYTES) {
+            checkpoint(at);
         }
     }
 
-    private void note(long position) throws IOException {
+    private void checkpoint(long position) throws IOException {
         channel.force(false);
-        sinceNote = 0;
-        Path note = Note.path(file);
-        Path fresh = note.resolveSibling(note.getFileName() + ".new");
+        sinceCheckpoint = 0;
+        Path checkpoint = Checkpoint.path(file);
+        Path fresh = checkpoint.resolveSibling(checkpoint.getFileName() + ".new");
         Files.write(fresh, MAPPER.writeValueAsBytes(begun.at(position)));
         Files.move(
-                fresh, note, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+                fresh, checkpoint, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Override
@@ -113,7 +113,7 @@ final class RawFile implements ExportSink {
 
     @Override
     public void finish() throws IOException {
-        note(channel.size()); // the remaining steps can be interrupted too
+        checkpoint(channel.size()); // the remaining steps can be interrupted too
     }
 
     @Override

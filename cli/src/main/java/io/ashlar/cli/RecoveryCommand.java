@@ -91,10 +91,10 @@ final class RecoveryCommand {
                 "End a recovery, once no volume is held.",
                 "Until then no space is freed, the trash is kept, and snapshot schedules pause. Afterwards, chunks that belong to no volume or snapshot are deleted."
             })
-    void finish(@Mixin Connection connection, @Mixin Caution caution) {
-        caution.change(
+    void finish(@Mixin Connection connection, @Mixin Confirmation confirmation) {
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete all chunks that belong to no volume or snapshot", true),
+                new Confirmation.Action("delete all chunks that belong to no volume or snapshot", true),
                 "POST",
                 PATH + "/finish",
                 null,

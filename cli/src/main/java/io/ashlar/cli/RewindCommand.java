@@ -42,7 +42,7 @@ final class RewindCommand implements Callable<Integer> {
 
     @Mixin
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private Caution caution;
+    private Confirmation confirmation;
 
     @Parameters(paramLabel = "NAME", description = "The volume.")
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -60,9 +60,9 @@ final class RewindCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Instant time = time();
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "roll volume "
                                 + name
                                 + " back to its newest snapshot up to "

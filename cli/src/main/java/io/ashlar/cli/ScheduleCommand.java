@@ -30,7 +30,7 @@ final class ScheduleCommand {
             })
     void set(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(index = "0", paramLabel = "NAME", description = "The schedule.")
                     String name,
             @Parameters(
@@ -71,15 +71,15 @@ final class ScheduleCommand {
                                 : TimeSpan.secondsOfDay(at)
                                         .orElseGet(() -> ClusterCommand.seconds(connection, at)),
                         keep);
-        Losses losses = caution.isTold() ? Losses.of(connection, name, path, wanted) : Losses.NONE;
-        if (losses.equals(Losses.NONE) && !caution.isDryRun()) {
+        Losses losses = confirmation.showsAction() ? Losses.of(connection, name, path, wanted) : Losses.NONE;
+        if (losses.equals(Losses.NONE) && !confirmation.isDryRun()) {
             JsonNode json = connection.client().change("PUT", path, wanted);
             connection.print(json, () -> done(name, json));
             return;
         }
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("set schedule " + name + losses, losses.snapshots() > 0),
+                new Confirmation.Action("set schedule " + name + losses, losses.snapshots() > 0),
                 "PUT",
                 path,
                 wanted,
@@ -154,11 +154,11 @@ final class ScheduleCommand {
     @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The schedule.") String name) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete schedule " + name, false),
+                new Confirmation.Action("delete schedule " + name, false),
                 "DELETE",
                 PATH + "/" + ApiClient.segment(name),
                 null,

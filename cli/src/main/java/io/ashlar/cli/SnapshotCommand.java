@@ -116,7 +116,7 @@ final class SnapshotCommand {
                     String to) {
         var pages =
                 new ExtentPages(
-                        new PatientClient(connection.client()),
+                        new RetryingClient(connection.client()),
                         new SnapshotName(volume, to),
                         from,
                         0);
@@ -170,11 +170,11 @@ final class SnapshotCommand {
             })
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete snapshot " + which + " permanently", true),
+                new Confirmation.Action("delete snapshot " + which + " permanently", true),
                 "DELETE",
                 which.path(),
                 null,
@@ -191,7 +191,7 @@ final class SnapshotCommand {
             })
     void rollback(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = LABEL, description = "The snapshot to roll back to.")
                     SnapshotName which,
             @Option(
@@ -201,9 +201,9 @@ final class SnapshotCommand {
                                     "Name of the snapshot that keeps the current contents;"
                                             + " default: generated from the time.")
                     @Nullable String keep) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "roll volume "
                                 + which.volume()
                                 + " back to snapshot "

@@ -25,7 +25,7 @@ final class SnapshotReader {
 
     private record Piece(long offset, long length, Future<Optional<Payload>> data) {}
 
-    private final PatientClient client;
+    private final RetryingClient client;
     private final SnapshotName snapshot;
     private final ExportSink sink;
     private final Progress progress;
@@ -34,7 +34,7 @@ final class SnapshotReader {
     private final UUID export = UUID.randomUUID();
 
     SnapshotReader(
-            PatientClient client, SnapshotName snapshot, ExportSink sink, Progress progress) {
+            RetryingClient client, SnapshotName snapshot, ExportSink sink, Progress progress) {
         this.client = client;
         this.snapshot = snapshot;
         this.sink = sink;

@@ -24,8 +24,8 @@ final class SpaceSum {
      */
     static @Nullable Long of(ApiClient client, String path, boolean insists) {
         if (insists) {
-            PatientClient patient = new PatientClient(client);
-            return sum(path, part -> patient.get(part, SnapshotSchemas.SpacePart.class));
+            RetryingClient retrying = new RetryingClient(client);
+            return sum(path, part -> retrying.get(part, SnapshotSchemas.SpacePart.class));
         }
         var sum = new CompletableFuture<Long>();
         Thread.startVirtualThread(() -> {

@@ -70,7 +70,7 @@ final class SupportBundleCommand implements Runnable {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw CliException.failed(file + " exists; name another file");
         }
-        FileTrouble.checkDirectoryOf(file);
+        OutputFiles.checkDirectoryOf(file);
         return file;
     }
 

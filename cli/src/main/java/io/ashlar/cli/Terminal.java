@@ -23,23 +23,23 @@ public final class Terminal {
     private boolean wasSeen;
 
     /** Whether the command runs on a terminal. */
-    public static boolean isThere() {
+    public static boolean isPresent() {
         Console console = System.console();
         return console != null && console.isTerminal();
     }
 
     /** The current width; the window can be resized. */
     public int columns() {
-        look();
+        refresh();
         return columns;
     }
 
     int rows() {
-        look();
+        refresh();
         return rows;
     }
 
-    private void look() {
+    private void refresh() {
         long now = System.nanoTime();
         if (wasSeen && now - seenNanos < AGE_NANOS_MAX) {
             return;

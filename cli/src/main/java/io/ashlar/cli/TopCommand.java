@@ -76,7 +76,7 @@ final class TopCommand implements Callable<Integer> {
         if (interval < 1 || interval > INTERVAL_MAX || rows < 1) {
             throw connection.usage("--interval takes 1 to " + INTERVAL_MAX + ", --rows at least 1");
         }
-        boolean isLive = !isOnce && connection.isForPeople() && Terminal.isThere();
+        boolean isLive = !isOnce && connection.isForPeople() && Terminal.isPresent();
         PrintWriter out = connection.out();
         if (isLive) {
             Terminal.endAtQ(out);

@@ -37,10 +37,10 @@ final class UpgradeCommand {
                 "Activate the newest format version. Nodes cannot be downgraded afterwards.",
                 "Refused while a node, up or down, last ran software that does not support it."
             })
-    void finalizeUpgrade(@Mixin Connection connection, @Mixin Caution caution) {
-        caution.change(
+    void finalizeUpgrade(@Mixin Connection connection, @Mixin Confirmation confirmation) {
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "activate the newest format version, after which there is no downgrade",
                         false),
                 "POST",

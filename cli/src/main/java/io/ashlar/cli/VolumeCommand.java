@@ -246,7 +246,7 @@ final class VolumeCommand {
                                     "With --shrink: do not check for data beyond the new end; it"
                                             + " is lost, except in snapshots.")
                     boolean discardData,
-            @Mixin Caution caution) {
+            @Mixin Confirmation confirmation) {
         if (discardData && !shrink) {
             throw connection.usage("--discard-data requires --shrink");
         }
@@ -254,11 +254,11 @@ final class VolumeCommand {
         var request =
                 new VolumeSchemas.ResizeVolume(
                         size, null, shrink ? true : null, discardData ? true : null);
-        if (shrink || caution.isDryRun()) {
+        if (shrink || confirmation.isDryRun()) {
             String without = discardData ? ", without what it has beyond that" : "";
-            caution.change(
+            confirmation.change(
                     connection,
-                    new Caution.Deed("give volume " + name + " " + size + without, discardData),
+                    new Confirmation.Action("give volume " + name + " " + size + without, discardData),
                     "PATCH",
                     path,
                     request,
@@ -297,18 +297,18 @@ final class VolumeCommand {
             })
     void delete(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(names = "--now", description = "Delete its data immediately and permanently.")
                     boolean now) {
-        boolean isFinal = now || (caution.isTold() && !hasTrash(connection));
-        caution.change(
+        boolean isFinal = now || (confirmation.showsAction() && !hasTrash(connection));
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "delete volume "
                                 + name
                                 + (isFinal ? " with all its contents, permanently" : "")
-                                + (caution.isTold() ? seenBy(connection, name) : ""),
+                                + (confirmation.showsAction() ? seenBy(connection, name) : ""),
                         true),
                 "DELETE",
                 PATH + ApiClient.segment(name) + (now ? "?now=true" : ""),
@@ -377,11 +377,11 @@ final class VolumeCommand {
             description = "Permanently delete a volume in the trash, before it expires.")
     void purge(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("delete the contents of volume " + volume + " permanently", true),
+                new Confirmation.Action("delete the contents of volume " + volume + " permanently", true),
                 "DELETE",
                 TRASH + "/" + ApiClient.segment(volume),
                 null,
@@ -460,11 +460,11 @@ final class VolumeCommand {
             })
     void clearReservations(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "let others write to volume " + name + ", whoever holds it", false),
                 "DELETE",
                 PATH + ApiClient.segment(name) + "/reservations",
@@ -480,11 +480,11 @@ final class VolumeCommand {
             })
     void clearProtection(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed(
+                new Confirmation.Action(
                         "let hosts write to volume " + name + ", though one forbade it", false),
                 "DELETE",
                 PATH + ApiClient.segment(name) + "/write-protection",
@@ -594,7 +594,7 @@ final class VolumeCommand {
             description = "Unmap a volume from a host, from a host group, or from every host.")
     void unmap(
             @Mixin Connection connection,
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The volume.") String name,
             @Parameters(
                             paramLabel = "HOST",
@@ -611,9 +611,9 @@ final class VolumeCommand {
                             description = "Every host, if the volume is mapped to every host.")
                     boolean anyHost) {
         Viewer viewer = Viewer.of(connection, host, group, anyHost);
-        caution.change(
+        confirmation.change(
                 connection,
-                new Caution.Deed("take volume " + name + " away from " + viewer.words(), false),
+                new Confirmation.Action("take volume " + name + " away from " + viewer.words(), false),
                 "DELETE",
                 viewer.path(name),
                 null,

@@ -23,7 +23,7 @@ final class VolumeWriter implements AutoCloseable {
 
     private record Piece(long end, long bytes, Future<?> written) {}
 
-    private final PatientClient client;
+    private final RetryingClient client;
     private final String path;
     private final String stream;
     private final long start;
@@ -35,7 +35,7 @@ final class VolumeWriter implements AutoCloseable {
     private long notedNanos = System.nanoTime() - NOTE.toNanos();
 
     VolumeWriter(
-            PatientClient client, String path, SnapshotSchemas.Import begun, Progress progress) {
+            RetryingClient client, String path, SnapshotSchemas.Import begun, Progress progress) {
         this.client = client;
         this.path = path;
         this.stream = "?stream=" + begun.stream();

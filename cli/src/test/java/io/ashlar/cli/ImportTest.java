@@ -261,7 +261,7 @@ class ImportTest {
     /** Protects who names a pipe or a device: they have no size that a file would tell. */
     @Test
     void whatIsNoFileHasNoSize() throws IOException {
-        assertThat(PlainContents.bytesOf(Path.of("/dev/null"))).isEqualTo(PlainContents.UNKNOWN);
+        assertThat(RawSource.bytesOf(Path.of("/dev/null"))).isEqualTo(RawSource.UNKNOWN);
         assertThat(cluster.ashlar("volume", "import", files.toString(), "v")).isEqualTo(1);
         assertThat(cluster.err.toString()).contains("is a directory");
     }

@@ -161,7 +161,7 @@ final class DevCluster {
                             + " was removed from the cluster, which refuses it from then on;"
                             + " 'ashlar dev add-node' adds another");
         }
-        NodeSchemas.Local other = node.process().isPresent() ? null : whoAnswersFor(node);
+        NodeSchemas.Local other = node.process().isPresent() ? null : statusAt(node);
         if (other != null) {
             throw CliException.failed(
                     "node "
@@ -243,7 +243,7 @@ final class DevCluster {
     }
 
     /** The local status of whichever node listens at this node's address; null if none does. */
-    private NodeSchemas.@Nullable Local whoAnswersFor(DevNode node) {
+    private NodeSchemas.@Nullable Local statusAt(DevNode node) {
         String address = settings.at(node.number(), DevSettings.API_PORT);
         try {
             return security.client(address).get("/v1/local", NodeSchemas.Local.class);
@@ -273,7 +273,7 @@ final class DevCluster {
                                 .formatted(
                                         node.number(),
                                         seconds,
-                                        node.lastWords(),
+                                        node.logTail(),
                                         "The whole log is in " + node.log()));
             }
             DevNode.pause();
@@ -286,7 +286,7 @@ final class DevCluster {
             NodeSchemas.Node found = status == null ? null : find(status, node);
             return found != null && found.up();
         }
-        NodeSchemas.Local answer = whoAnswersFor(node);
+        NodeSchemas.Local answer = statusAt(node);
         return answer != null
                 && answer.cluster().equals(settings.cluster())
                 && answer.node() == node.number();
@@ -297,7 +297,7 @@ final class DevCluster {
                 "node "
                         + node.number()
                         + " has exited; the end of its log:\n"
-                        + node.lastWords()
+                        + node.logTail()
                         + "\nThe whole log is in "
                         + node.log());
     }
@@ -364,7 +364,7 @@ final class DevCluster {
                     .append(" (")
                     .append(node.log())
                     .append("):\n")
-                    .append(node.lastWords());
+                    .append(node.logTail());
         }
         return CliException.failed(message.toString());
     }

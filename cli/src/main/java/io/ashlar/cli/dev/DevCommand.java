@@ -1,8 +1,8 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.Caution;
 import io.ashlar.cli.CliException;
+import io.ashlar.cli.Confirmation;
 import io.ashlar.cli.StatusText;
 import io.ashlar.cli.Terminal;
 import io.ashlar.common.ByteSize;
@@ -277,7 +277,7 @@ public final class DevCommand implements Runnable {
         while (true) {
             ClusterSchemas.Status status = cluster.status();
             String line = status == null ? "no node answers" : StatusText.line(status);
-            if (Terminal.isThere()) {
+            if (Terminal.isPresent()) {
                 out.print("\r\u001b[K" + terminal.cut(line));
             } else if (!line.equals(last)) {
                 out.println(line);
@@ -376,18 +376,18 @@ public final class DevCommand implements Runnable {
             name = "wipe-node",
             description = "Delete a stopped node's data, as if its disk were lost.")
     void wipeNode(
-            @Mixin Caution caution,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NODE", description = "Its id.") int number) {
         DevNode node = DevCluster.existing(directory).node(number);
         if (node.process().isPresent()) {
             throw CliException.failed("node " + number + " runs; stop or kill it first");
         }
-        var deed = new Caution.Deed("lose all that is on node " + number, false);
-        if (caution.isDryRun()) {
-            say(Caution.would(deed).strip());
+        var deed = new Confirmation.Action("lose all that is on node " + number, false);
+        if (confirmation.isDryRun()) {
+            say(Confirmation.would(deed).strip());
             return;
         }
-        caution.confirm(deed);
+        confirmation.confirm(deed);
         try {
             node.wipe();
         } catch (IOException e) {

@@ -405,7 +405,7 @@ final class DevNode {
     }
 
     /** The end of its console log, for an error message. */
-    String lastWords() {
+    String logTail() {
         try (RandomAccessFile file = new RandomAccessFile(console().toFile(), "r")) {
             int length = (int) Math.min(file.length(), CONSOLE_BYTES_MAX);
             byte[] bytes = new byte[length];

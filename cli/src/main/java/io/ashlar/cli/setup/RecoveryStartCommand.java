@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.Caution;
+import io.ashlar.cli.Confirmation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ public final class RecoveryStartCommand implements Runnable {
 
     @Mixin private ConfigOption config = new ConfigOption();
 
-    @Mixin private Caution caution = new Caution();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Option(
             names = "--survey",
@@ -54,21 +54,21 @@ public final class RecoveryStartCommand implements Runnable {
         RecoveryProcess process = new RecoveryProcess(config.file, spec.commandLine());
         PrintWriter out = spec.commandLine().getOut();
         var deed =
-                new Caution.Deed(
+                new Confirmation.Action(
                         "make this node the only voter, and refuse all others until they rejoin",
                         true);
-        if (caution.isTold()) {
+        if (confirmation.showsAction()) {
             process.run(arguments(true), true);
             out.println();
-            if (caution.isDryRun()) {
-                out.print(Caution.would(deed));
+            if (confirmation.isDryRun()) {
+                out.print(Confirmation.would(deed));
                 out.flush();
                 return;
             }
             out.flush();
-            caution.confirm(deed);
+            confirmation.confirm(deed);
         }
-        process.run(arguments(false), !caution.isTold());
+        process.run(arguments(false), !confirmation.showsAction());
         out.printf(
                         "%nThis node is the only voter now. Start it, then run 'ashlar node rejoin' on each other node.%n")
                 .flush();

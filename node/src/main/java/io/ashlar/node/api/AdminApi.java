@@ -2,8 +2,8 @@ package io.ashlar.node.api;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.common.RandomSource;
-import io.ashlar.node.api.Routes.Route;
 import io.ashlar.metadata.MetadataClient;
+import io.ashlar.node.api.Routes.Route;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -51,15 +51,15 @@ public final class AdminApi {
         authenticator = security.map(secure -> new Authenticator(secure, control, joinTokens));
         ClusterHandlers cluster = new ClusterHandlers(control, local, peers);
         FenceHandlers fences = new FenceHandlers(control, local, peers);
-        Stamps stamps = new Stamps(local);
+        JobStamps stamps = new JobStamps(local);
         KeyHandlers keys = new KeyHandlers(control, cluster, local);
         Unmapping unmapping = new Unmapping(control, local);
         VolumeHandlers volumes =
                 new VolumeHandlers(control, cluster, fences, keys, unmapping, random);
         HostHandlers hosts = new HostHandlers(control, unmapping);
         SnapshotHandlers snapshots = new SnapshotHandlers(control, local, volumes);
-        Rests rests = new Rests(() -> local.importWriter().hostsWait());
-        SnapshotContents contents = new SnapshotContents(control, local.groups(), rests);
+        TransferThrottle throttle = new TransferThrottle(() -> local.importWriter().isHostIoQueued());
+        SnapshotContents contents = new SnapshotContents(control, local.groups(), throttle);
 
         routes.get("/v1/openapi.json", (r, p) -> ApiResponse.ok(Contract.document()));
 
@@ -78,12 +78,12 @@ public final class AdminApi {
         new TrashHandlers(control, volumes).addRoutes(routes);
         new QosHandlers(control).addRoutes(routes);
         new DurabilityHandler(control, volumes, snapshots).addRoutes(routes);
-        new Shrinking(control, local, volumes, snapshots, contents).addRoutes(routes);
+        new ResizeHandler(control, local, volumes, snapshots, contents).addRoutes(routes);
 
         snapshots.addRoutes(routes);
         contents.addRoutes(routes, new ExportAudit(control, local, events));
         new ScheduleHandlers(control).addRoutes(routes);
-        new ImportHandlers(control, local, volumes, snapshots, contents, rests).addRoutes(routes);
+        new ImportHandlers(control, local, volumes, snapshots, contents, throttle).addRoutes(routes);
 
         hosts.addRoutes(routes);
         new HostSecretHandlers(control, keys, hosts).addRoutes(routes);

@@ -85,7 +85,7 @@ public final class ApiServer implements AutoCloseable {
                         .shutdownGracePeriod(Duration.ofMillis(200))
                         .shutdownHook(false)
                         .protocolsDiscoverServices(false)
-                        .addConnectionSelector(new OlderHttp())
+                        .addConnectionSelector(new Http10Support())
                         .routing(routing -> routing.any(this::answer))
                         .build();
     }

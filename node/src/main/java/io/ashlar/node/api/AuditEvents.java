@@ -29,7 +29,7 @@ final class AuditEvents {
      * @param detail replaces the request's query and body
      */
     boolean record(ApiRequest request, Map<String, String> detail) {
-        AdminRequest event = describe(request, detail).asked();
+        AdminRequest event = describe(request, detail).toAdminRequest();
         LOG.info(
                 "{} {} from {}{}",
                 event.action(),

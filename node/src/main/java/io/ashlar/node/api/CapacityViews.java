@@ -37,7 +37,7 @@ final class CapacityViews {
         return new ClusterSchemas.Capacity(
                 capacity,
                 used,
-                state.pools().values().stream().mapToLong(p -> promised(p, _ -> true)).sum(),
+                state.pools().values().stream().mapToLong(p -> provisioned(p, _ -> true)).sum(),
                 sum(_ -> true, LocalCapacity::availableBytes),
                 state.pools().values().stream().map(this::pool).toList(),
                 domains(),
@@ -58,7 +58,7 @@ final class CapacityViews {
     }
 
     /** Provisioned bytes, including all replicas. */
-    private long promised(Pool pool, Predicate<VolumeRecord> volumes) {
+    private long provisioned(Pool pool, Predicate<VolumeRecord> volumes) {
         return pool.replicas()
                 * state.volumes().values().stream()
                         .filter(v -> v.pool() == pool.id() && volumes.test(v))
@@ -77,8 +77,8 @@ final class CapacityViews {
                 pool.name(),
                 pool.replicas(),
                 Math.round(used),
-                promised(pool, _ -> true),
-                promised(pool, VolumeRecord::isTrashed),
+                provisioned(pool, _ -> true),
+                provisioned(pool, VolumeRecord::isTrashed),
                 left(pool));
     }
 
@@ -114,13 +114,13 @@ final class CapacityViews {
                         .collect(
                                 Collectors.toMap(
                                         Pool::id,
-                                        p -> promised(p, _ -> true) / p.replicas() / p.pgCount()));
+                                        p -> provisioned(p, _ -> true) / p.replicas() / p.pgCount()));
         List<ClusterSchemas.DomainCapacity> views = new ArrayList<>();
         domains.forEach((name, nodes) -> {
-            long promised = 0;
+            long provisioned = 0;
             for (PgConfig group : state.placementGroups().values()) {
                 long copies = group.targets().stream().filter(nodes::contains).count();
-                promised += copies * promisedPerGroup.getOrDefault(group.id().pool(), 0L);
+                provisioned += copies * promisedPerGroup.getOrDefault(group.id().pool(), 0L);
             }
             long capacity = sum(nodes::contains, LocalCapacity::capacityBytes);
             long used = sum(nodes::contains, LocalCapacity::usedBytes);
@@ -130,7 +130,7 @@ final class CapacityViews {
                             nodes.stream().map(NodeId::value).toList(),
                             capacity,
                             used,
-                            promised,
+                            provisioned,
                             sum(nodes::contains, LocalCapacity::availableBytes)));
         });
         return views;

@@ -37,10 +37,10 @@ final class ChangeRequest {
 
     private final AdminRequest request;
     private final Caller caller;
-    private final boolean isTrial;
+    private final boolean isDryRun;
     private final LongSupplier nanos;
     private final long begunNanos;
-    private @Nullable ControlState imagined;
+    private @Nullable ControlState dryRunState;
     private int steps;
     private boolean hasUnknownOutcome;
 
@@ -53,7 +53,7 @@ final class ChangeRequest {
         this.nanos = nanos;
         this.begunNanos = nanos.getAsLong();
         this.caller = request.caller();
-        this.isTrial = request.flag("dryRun");
+        this.isDryRun = request.flag("dryRun");
         this.request =
                 new AdminRequest(
                         request.key(),
@@ -61,11 +61,11 @@ final class ChangeRequest {
                         digest(request),
                         node,
                         millis,
-                        words(request.caller().address(), Limits.ADDRESS_MAX),
-                        words(request.caller().user(), Limits.NAME_MAX),
-                        words(request.method() + " " + request.path(), Limits.AUDIT_TEXT_MAX),
-                        words(detail(request), Limits.AUDIT_TEXT_MAX),
-                        words(request.caller().token(), Limits.NAME_MAX));
+                        printable(request.caller().address(), Limits.ADDRESS_MAX),
+                        printable(request.caller().user(), Limits.NAME_MAX),
+                        printable(request.method() + " " + request.path(), Limits.AUDIT_TEXT_MAX),
+                        printable(detail(request), Limits.AUDIT_TEXT_MAX),
+                        printable(request.caller().token(), Limits.NAME_MAX));
     }
 
     /** The current thread's request, if it is a change. */
@@ -77,28 +77,28 @@ final class ChangeRequest {
      * Whether this is a dry run. Commands then apply to a private copy of the control state, and
      * handlers must have no other side effects.
      */
-    boolean isTrial() {
-        return isTrial;
+    boolean isDryRun() {
+        return isDryRun;
     }
 
-    static boolean isTrialNow() {
-        return current().map(ChangeRequest::isTrial).orElse(false);
+    static boolean isCurrentDryRun() {
+        return current().map(ChangeRequest::isDryRun).orElse(false);
     }
 
     /** The state with the commands of the dry run applied, if any. */
-    ControlState seen(ControlState real) {
-        return imagined == null ? real : imagined;
+    ControlState visibleState(ControlState real) {
+        return dryRunState == null ? real : dryRunState;
     }
 
     /** Applies a command to the dry run's private state. */
-    Outcome tryOut(ControlState real, Command command) {
-        ControlState before = seen(real);
+    Outcome applyDryRun(ControlState real, Command command) {
+        ControlState before = visibleState(real);
         var result = ControlStateMachine.apply(before, before.index() + 1, command);
-        imagined = result.state();
+        dryRunState = result.state();
         return result.outcome();
     }
 
-    AdminRequest asked() {
+    AdminRequest toAdminRequest() {
         return new AdminRequest(
                 request.key(),
                 steps,
@@ -114,7 +114,7 @@ final class ChangeRequest {
 
     /** Refuses a command whose effect is beyond the caller's role. */
     void authorize(ControlState state, Command command) {
-        caller.checkRole(RequiredRole.of(seen(state), command));
+        caller.checkRole(RequiredRole.of(visibleState(state), command));
     }
 
     /** Call before each change: the client may have timed out. */
@@ -137,7 +137,7 @@ final class ChangeRequest {
 
     /** Tags a command with this request. */
     Command with(Command command) {
-        return new Command.Administer(asked(), command);
+        return new Command.Administer(toAdminRequest(), command);
     }
 
     /** Counts an applied command, or a step that another node has run and audited. */
@@ -230,15 +230,15 @@ final class ChangeRequest {
     }
 
     /** Truncates text and replaces control characters, because it is shown on terminals. */
-    private static String words(String text, int lettersMax) {
+    private static String printable(String text, int lengthMax) {
         StringBuilder out = new StringBuilder();
         text.codePoints()
-                .limit(lettersMax)
+                .limit(lengthMax)
                 .map(c ->
                         Character.isISOControl(c) || Character.getType(c) == Character.FORMAT
                                 ? '?'
                                 : c)
                 .forEach(out::appendCodePoint);
-        return out.length() <= lettersMax ? out.toString() : out.substring(0, lettersMax);
+        return out.length() <= lengthMax ? out.toString() : out.substring(0, lengthMax);
     }
 }

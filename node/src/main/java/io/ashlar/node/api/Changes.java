@@ -39,7 +39,7 @@ final class Changes {
                         local.self().node(),
                         System.currentTimeMillis(),
                         local::clockNanos);
-        if (change.isTrial()) {
+        if (change.isDryRun()) {
             return ScopedValue.where(ChangeRequest.CURRENT, change).call(handler::get);
         }
         DoneRequest before = before(request, change);
@@ -88,7 +88,7 @@ final class Changes {
             return null;
         }
         DoneRequest before = control.current().administration().requests().get(request.key());
-        if (before != null && before.digest() != change.asked().digest()) {
+        if (before != null && before.digest() != change.toAdminRequest().digest()) {
             throw new ApiException(
                     422,
                     "key_reused",
@@ -100,7 +100,7 @@ final class Changes {
 
     /** Stores the response. A request without a key that is already audited needs no entry. */
     private void conclude(ChangeRequest change, ApiResponse response) {
-        var asked = change.asked();
+        var asked = change.toAdminRequest();
         if (asked.key().isEmpty() && asked.step() > 0) {
             return;
         }

@@ -19,7 +19,7 @@ final class ControlAccess {
     private static final int TIMEOUT_SECONDS = 30;
 
     /** How long a status request waits for a leader before it uses the local view. */
-    private static final int LOOK_SECONDS = 1;
+    private static final int STATUS_WAIT_SECONDS = 1;
 
     private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
 
@@ -37,7 +37,7 @@ final class ControlAccess {
     /** The local view, which may be stale. */
     ControlState newest() {
         ControlState real = client.state();
-        return ChangeRequest.current().map(change -> change.seen(real)).orElse(real);
+        return ChangeRequest.current().map(change -> change.visibleState(real)).orElse(real);
     }
 
     boolean isInTouch() {
@@ -69,7 +69,7 @@ final class ControlAccess {
     ControlState newestKnown() {
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
-        await(done.completeOnTimeout(-1L, LOOK_SECONDS, TimeUnit.SECONDS), -1L);
+        await(done.completeOnTimeout(-1L, STATUS_WAIT_SECONDS, TimeUnit.SECONDS), -1L);
         return newest();
     }
 
@@ -80,8 +80,8 @@ final class ControlAccess {
     Outcome.Applied submit(Command command) {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(request -> request.authorize(client.state(), command));
-        if (change.isPresent() && change.get().isTrial()) {
-            return applied(change.get().tryOut(client.state(), command));
+        if (change.isPresent() && change.get().isDryRun()) {
+            return applied(change.get().applyDryRun(client.state(), command));
         }
         change.ifPresent(ChangeRequest::checkTime);
         Outcome.Applied applied = submitPlain(change.map(c -> c.with(command)).orElse(command));

@@ -59,7 +59,7 @@ final class DeviceHandlers {
                             + "/devices/"
                             + id
                             + "/replace"
-                            + (ChangeRequest.isTrialNow() ? "?dryRun=true" : "");
+                            + (ChangeRequest.isCurrentDryRun() ? "?dryRun=true" : "");
             return peers.post(record, path, request, REPLACE_TIMEOUT);
         }
         LocalDevice found =
@@ -81,7 +81,7 @@ final class DeviceHandlers {
         if (!Boolean.TRUE.equals(request.force())) {
             checkNotLastCopy(state, record.id(), id);
         }
-        if (ChangeRequest.isTrialNow()) {
+        if (ChangeRequest.isCurrentDryRun()) {
             return ApiResponse.empty(); // the new device has no id yet
         }
         try {

@@ -62,7 +62,7 @@ final class FenceHandlers {
                     "give the number of a node; 'ashlar node list' shows them");
         }
         VolumeRecord volume = VolumeHandlers.named(control.current(), name);
-        if (ChangeRequest.isTrialNow()) {
+        if (ChangeRequest.isCurrentDryRun()) {
             throw ApiException.invalid(
                     "a move has no dry run", "leave out 'dryRun'; hosts notice no move");
         }

@@ -37,8 +37,8 @@ final class ImportHandlers {
     /** How long a write is retried after a transient error. */
     private static final Duration WRITE_MAX = Duration.ofSeconds(25);
 
-    private static final Duration AGAIN = Duration.ofMillis(50);
-    private static final UUID NOWHERE = new UUID(0, 0);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+    private static final UUID NO_ID = new UUID(0, 0);
 
     private record Found(VolumeRecord volume, ImportRecord running) {
         SnapshotSchemas.Import view() {
@@ -52,7 +52,7 @@ final class ImportHandlers {
     private final VolumeHandlers volumes;
     private final SnapshotHandlers snapshots;
     private final SnapshotContents contents;
-    private final Rests rests;
+    private final TransferThrottle throttle;
 
     ImportHandlers(
             ControlAccess control,
@@ -60,13 +60,13 @@ final class ImportHandlers {
             VolumeHandlers volumes,
             SnapshotHandlers snapshots,
             SnapshotContents contents,
-            Rests rests) {
+            TransferThrottle throttle) {
         this.control = control;
         this.local = local;
         this.volumes = volumes;
         this.snapshots = snapshots;
         this.contents = contents;
-        this.rests = rests;
+        this.throttle = throttle;
     }
 
     void addRoutes(Routes routes) {
@@ -266,7 +266,7 @@ final class ImportHandlers {
      *     request
      */
     private Found compared(Found begun, long end) {
-        if (begun.running().isChecked() || ChangeRequest.isTrialNow()) {
+        if (begun.running().isChecked() || ChangeRequest.isCurrentDryRun()) {
             return begun;
         }
         VolumeRecord volume = begun.volume();
@@ -282,11 +282,11 @@ final class ImportHandlers {
             }
             next = page.next();
         }
-        note(volume.id(), stream, next == null, next == null ? 0 : next);
+        recordProgress(volume.id(), stream, next == null, next == null ? 0 : next);
         return running(control.newest(), volume.name(), stream);
     }
 
-    private void note(VolumeId volume, UUID stream, boolean isChecked, long position) {
+    private void recordProgress(VolumeId volume, UUID stream, boolean isChecked, long position) {
         control.submitPlain(new Command.NoteImport(volume, stream, isChecked, position));
     }
 
@@ -321,7 +321,7 @@ final class ImportHandlers {
         long offset = request.query("offset", Long.MAX_VALUE);
         boolean isZeros = request.body().length == 0;
         long length = isZeros ? request.query("length", Long.MAX_VALUE) : request.body().length;
-        Found found = taking(name, stream(request), offset, length);
+        Found found = accepting(name, stream(request), offset, length);
         IoRequest command;
         if (isZeros) {
             command = new IoRequest.Zero(found.volume().id(), offset, length, true);
@@ -330,14 +330,14 @@ final class ImportHandlers {
                     new IoRequest.Write(
                             found.volume().id(), offset, checked(offset, request), false);
         }
-        return rests.between(() -> {
+        return throttle.run(() -> {
             submit(found, command);
             return ApiResponse.empty();
         });
     }
 
     /** Finds the import that accepts this range, with a read barrier if the local view lacks it. */
-    private Found taking(String name, UUID stream, long offset, long length) {
+    private Found accepting(String name, UUID stream, long offset, long length) {
         Found found = running(control.newest(), name, stream);
         if (!found.running().isChecked() || length > found.volume().bytes() - offset) {
             found = running(control.current(), name, stream);
@@ -405,7 +405,7 @@ final class ImportHandlers {
                     if (System.nanoTime() > end) {
                         throw slow();
                     }
-                    rest(AGAIN);
+                    sleep(RETRY_DELAY);
                 }
                 case OUT_OF_SPACE ->
                         throw new ApiException(
@@ -443,7 +443,7 @@ final class ImportHandlers {
         }
     }
 
-    private static void rest(Duration time) {
+    private static void sleep(Duration time) {
         try {
             Thread.sleep(time);
         } catch (InterruptedException e) {
@@ -463,8 +463,8 @@ final class ImportHandlers {
     /** Records that everything before an offset is written, for a resume. */
     ApiResponse noteProgress(String name, ApiRequest request) {
         long position = request.query("position", Long.MAX_VALUE);
-        Found found = taking(name, stream(request), position, 0);
-        note(found.volume().id(), found.running().stream(), true, position);
+        Found found = accepting(name, stream(request), position, 0);
+        recordProgress(found.volume().id(), found.running().stream(), true, position);
         return ApiResponse.empty();
     }
 
@@ -475,8 +475,8 @@ final class ImportHandlers {
         Found found = running(control.current(), name, request.stream());
         VolumeRecord volume = found.volume();
         String snapshot = request.snapshot() == null ? "" : request.snapshot();
-        UUID origin = request.id() == null ? NOWHERE : request.id();
-        if (request.stream() == null || snapshot.isEmpty() != origin.equals(NOWHERE)) {
+        UUID origin = request.id() == null ? NO_ID : request.id();
+        if (request.stream() == null || snapshot.isEmpty() != origin.equals(NO_ID)) {
             throw ApiException.invalid(
                     "'stream' is missing, or one of 'snapshot' and 'id'",
                     "say which stream it is, and name its snapshot with its id, if it is of one");

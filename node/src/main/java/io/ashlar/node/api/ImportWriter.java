@@ -13,5 +13,5 @@ public interface ImportWriter {
     CompletableFuture<IoResult> submit(UUID stream, IoRequest request);
 
     /** Whether host I/O is queued, so that an import should throttle itself. */
-    boolean hostsWait();
+    boolean isHostIoQueued();
 }

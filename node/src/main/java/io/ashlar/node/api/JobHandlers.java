@@ -22,9 +22,9 @@ import java.util.concurrent.ThreadLocalRandom;
 final class JobHandlers {
     private final ControlAccess control;
     private final ClusterHandlers cluster;
-    private final Stamps stamps;
+    private final JobStamps stamps;
 
-    JobHandlers(ControlAccess control, ClusterHandlers cluster, Stamps stamps) {
+    JobHandlers(ControlAccess control, ClusterHandlers cluster, JobStamps stamps) {
         this.control = control;
         this.cluster = cluster;
         this.stamps = stamps;

@@ -304,7 +304,7 @@ final class KeyHandlers {
      */
     private boolean submit(Command command) {
         try {
-            if (ChangeRequest.isTrialNow()) {
+            if (ChangeRequest.isCurrentDryRun()) {
                 control.submit(command);
             } else {
                 control.submitPlain(command);

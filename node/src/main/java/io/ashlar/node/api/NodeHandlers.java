@@ -20,9 +20,9 @@ final class NodeHandlers {
     private final ControlAccess control;
     private final ClusterHandlers cluster;
     private final LocalNode local;
-    private final Stamps stamps;
+    private final JobStamps stamps;
 
-    NodeHandlers(ControlAccess control, ClusterHandlers cluster, LocalNode local, Stamps stamps) {
+    NodeHandlers(ControlAccess control, ClusterHandlers cluster, LocalNode local, JobStamps stamps) {
         this.control = control;
         this.cluster = cluster;
         this.local = local;
@@ -35,7 +35,7 @@ final class NodeHandlers {
                 "/v1/nodes/{node}/state",
                 (r, p) ->
                         ApiResponse.ok(
-                                wish(p.get("node"), r.body(NodeSchemas.NodeState.class).state())));
+                                setState(p.get("node"), r.body(NodeSchemas.NodeState.class).state())));
         routes.add(
                 "POST",
                 "/v1/nodes/{node}/replace",
@@ -57,10 +57,10 @@ final class NodeHandlers {
     }
 
     /** Sets a node's administrative state, and returns the node. */
-    NodeSchemas.Node wish(String text, @Nullable String state) {
-        AdminState wish = adminState(state);
+    NodeSchemas.Node setState(String text, @Nullable String state) {
+        AdminState setState = adminState(state);
         NodeRecord node = ClusterHandlers.named(control.current(), text);
-        control.submit(new Command.SetAdminState(node.id(), wish, stamps.now()));
+        control.submit(new Command.SetAdminState(node.id(), setState, stamps.now()));
         return cluster.node(text);
     }
 
@@ -80,10 +80,10 @@ final class NodeHandlers {
             throw ApiException.invalid("'by' is missing", "name the node that takes its place");
         }
         ControlState state = control.current();
-        NodeId heir = ClusterHandlers.named(state, Integer.toString(request.by())).id();
+        NodeId successor = ClusterHandlers.named(state, Integer.toString(request.by())).id();
         control.submit(
                 new Command.ReplaceNode(
-                        ClusterHandlers.named(state, text).id(), heir, stamps.now()));
+                        ClusterHandlers.named(state, text).id(), successor, stamps.now()));
         return cluster.node(text);
     }
 
@@ -126,7 +126,7 @@ final class NodeHandlers {
                         "node " + text + " is empty, but it still runs and would register again",
                         "stop its process, then remove it");
             }
-            if (!ChangeRequest.isTrialNow()) {
+            if (!ChangeRequest.isCurrentDryRun()) {
                 takeOut(node);
             }
         }

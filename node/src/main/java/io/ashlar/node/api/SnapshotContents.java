@@ -46,7 +46,7 @@ final class SnapshotContents {
     private static final int TIMEOUT_SECONDS = 30;
 
     /** How long one request scans for data; below the client's timeout. */
-    private static final Duration LOOK_MAX = Duration.ofSeconds(10);
+    private static final Duration SCAN_MAX = Duration.ofSeconds(10);
 
     /** Runs callbacks on the calling thread; they only wake the waiting handler. */
     private static final Shard ANY_THREAD =
@@ -81,12 +81,12 @@ final class SnapshotContents {
 
     private final ControlAccess control;
     private final BlockGroups groups;
-    private final Rests rests;
+    private final TransferThrottle throttle;
 
-    SnapshotContents(ControlAccess control, BlockGroups groups, Rests rests) {
+    SnapshotContents(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
         this.control = control;
         this.groups = groups;
-        this.rests = rests;
+        this.throttle = throttle;
     }
 
     void addRoutes(Routes routes, ExportAudit exports) {
@@ -182,7 +182,7 @@ final class SnapshotContents {
     @Nullable Long firstData(
             ControlState state, VolumeRecord volume, SnapshotRecord snapshot, long offset) {
         Found found = new Found(volume, snapshot.layer(), snapshot.bytes());
-        long end = System.nanoTime() + LOOK_MAX.toNanos();
+        long end = System.nanoTime() + SCAN_MAX.toNanos();
         for (Long next = offset; next != null; ) {
             ChangeRequest.checkTimeOfCurrent();
             SnapshotSchemas.Extents page = extents(state, found, null, next, EXTENTS_MAX);
@@ -231,7 +231,7 @@ final class SnapshotContents {
     private SnapshotSchemas.Extents extents(
             ControlState state, Found found, @Nullable Found base, long offset, int limit) {
         Page page =
-                look(
+                scan(
                         state,
                         found,
                         offset,
@@ -272,8 +272,8 @@ final class SnapshotContents {
     }
 
     private SnapshotSchemas.SpacePart space(
-            ControlState state, Found found, ApiRequest request, Question question) {
-        Page page = look(state, found, request.query("offset", found.bytes()), question);
+            ControlState state, Found found, ApiRequest request, Query question) {
+        Page page = scan(state, found, request.query("offset", found.bytes()), question);
         long blocks = 0;
         for (ChunkChanges chunk : page.chunks().values()) {
             blocks += chunk.data().cardinality();
@@ -282,7 +282,7 @@ final class SnapshotContents {
                 blocks * Sizes.BLOCK_BYTES, page.end() < found.bytes() ? page.end() : null);
     }
 
-    private interface Question {
+    private interface Query {
         PgRequest about(PgId pg, long chunk, int count);
     }
 
@@ -297,7 +297,7 @@ final class SnapshotContents {
      * Asks all groups in parallel for their next allocated chunks. The page ends where the shortest
      * reply ends.
      */
-    private Page look(ControlState state, Found found, long offset, Question question) {
+    private Page scan(ControlState state, Found found, long offset, Query question) {
         VolumeRecord volume = found.volume();
         int chunkBytes = volume.chunkBytes();
         Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
@@ -335,7 +335,7 @@ final class SnapshotContents {
                     length + " bytes at " + offset, "give multiples of " + Sizes.BLOCK_BYTES);
         }
         int left = (int) Math.min(length, bytes - offset);
-        return rests.between(() -> read(state, found, offset, left));
+        return throttle.run(() -> read(state, found, offset, left));
     }
 
     private ApiResponse read(ControlState state, Found found, long offset, int length) {

@@ -218,7 +218,7 @@ final class SnapshotHandlers {
     /** Changes the volumes' layers while their owners hold I/O; returns the resulting state. */
     ControlState change(
             List<VolumeRecord> of, Function<SortedMap<VolumeId, Long>, Command> command) {
-        if (ChangeRequest.isTrialNow()) {
+        if (ChangeRequest.isCurrentDryRun()) {
             SortedMap<VolumeId, Long> accessEpochs = new TreeMap<>();
             of.forEach(volume -> accessEpochs.put(volume.id(), volume.accessEpoch()));
             control.submit(command.apply(accessEpochs));
@@ -235,7 +235,7 @@ final class SnapshotHandlers {
      * Like {@link #change}, but not as a step of the request: it is not audited, and a retry
      * repeats it.
      */
-    ControlState changeAside(
+    ControlState changeUnaudited(
             VolumeRecord volume, Function<SortedMap<VolumeId, Long>, Command> command) {
         return after(
                 control.submittedPlain(done ->
@@ -303,7 +303,7 @@ final class SnapshotHandlers {
                     "write for example 2026-12-17T10:00:00Z");
         }
         ControlState state = control.current();
-        SnapshotRecord newest = SeenThen.snapshot(VolumeHandlers.named(state, name), to);
+        SnapshotRecord newest = RewindTarget.snapshot(VolumeHandlers.named(state, name), to);
         String kept = rollBack(name, newest.name(), new SnapshotSchemas.RollBack(null)).name();
         return new SnapshotSchemas.Rewound(
                 newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);

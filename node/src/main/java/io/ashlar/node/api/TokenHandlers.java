@@ -110,7 +110,7 @@ final class TokenHandlers {
      * request, because their number differs between retries.
      */
     private void revokeUnrecordedDescendants(String name, String spared) {
-        while (!ChangeRequest.isTrialNow()) {
+        while (!ChangeRequest.isCurrentDryRun()) {
             ControlState state = control.newest();
             List<String> left = new ArrayList<>(new TokenLineage(state).descendants(name, spared));
             left.removeAll(state.access().tokenTree(name, spared));

@@ -63,7 +63,7 @@ final class Unmapping {
             notFound = e;
         }
         volumes.addAll(affected.apply(control.newest()));
-        if (!ChangeRequest.isTrialNow()) {
+        if (!ChangeRequest.isCurrentDryRun()) {
             fence(volumes);
         }
         if (notFound != null) {
@@ -111,7 +111,7 @@ final class Unmapping {
      * @return false if no owner held the volume, and nothing was changed
      */
     boolean deleteHeld(VolumeRecord volume) {
-        if (ChangeRequest.isTrialNow()) {
+        if (ChangeRequest.isCurrentDryRun()) {
             return false;
         }
         VolumeId id = volume.id();

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GenerationGuard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GenerationGuard.class);
-    private static final long LOOK_SECONDS = 3;
+    private static final long POLL_SECONDS = 3;
 
     private final MetadataFiles files;
     private final ControlPlaneRepair repair;
@@ -89,31 +89,31 @@ public final class GenerationGuard implements AutoCloseable {
      * @param fatal must end the process at once
      */
     public GenerationGuard watch(
-            MetadataClient metadata, long own, Predicate<ProcessId> hears, Consumer<String> fatal) {
-        Runnable look =
+            MetadataClient metadata, long own, Predicate<ProcessId> isReachable, Consumer<String> fatal) {
+        Runnable poll =
                 () -> {
-                    Set<Voter> silent = silent(metadata, hears);
+                    Set<Voter> unreachable = unreachable(metadata, isReachable);
                     try {
-                        if (!silent.isEmpty()) {
-                            check(own, repair.generationsOf(silent));
+                        if (!unreachable.isEmpty()) {
+                            check(own, repair.generationsOf(unreachable));
                         }
                     } catch (OperatorException e) {
                         fatal.accept(String.valueOf(e.getMessage()));
                     }
                 };
-        var _ = timer.scheduleWithFixedDelay(look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
         return this;
     }
 
     /** Without a leader, the view of a node that has just started may have no nodes. */
-    private Set<Voter> silent(MetadataClient metadata, Predicate<ProcessId> hears) {
-        Set<Voter> silent = new LinkedHashSet<>(metadata.isInTouch() ? List.of() : peers);
+    private Set<Voter> unreachable(MetadataClient metadata, Predicate<ProcessId> isReachable) {
+        Set<Voter> unreachable = new LinkedHashSet<>(metadata.isInTouch() ? List.of() : peers);
         for (NodeRecord node : metadata.state().nodes().values()) {
-            if (!hears.test(node.process())) {
-                silent.add(new Voter(node.id(), node.addresses().raft()));
+            if (!isReachable.test(node.process())) {
+                unreachable.add(new Voter(node.id(), node.addresses().raft()));
             }
         }
-        return silent;
+        return unreachable;
     }
 
     @Override

@@ -45,10 +45,10 @@ final class GracefulShutdown {
     private static final Duration VOLUMES_MAX = Duration.ofSeconds(10);
     private static final Duration GROUPS_MAX = Duration.ofSeconds(5);
     private static final Duration CONTROL_MAX = Duration.ofSeconds(2);
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     /** Time to learn that other nodes are shutting down too. */
-    private static final long HEARING_MILLIS = 300;
+    private static final long ANNOUNCE_MILLIS = 300;
 
     private final ProcessId self;
     private final MetadataClient metadata;
@@ -73,43 +73,43 @@ final class GracefulShutdown {
     }
 
     /** Returns when all roles are handed off, or the timeouts have passed. */
-    void say() {
+    void run() {
         groups.leave(ShutdownStage.ANNOUNCED);
-        if (isWithoutDuties()) {
+        if (hasNothingToHandOff()) {
             return;
         }
         long began = clockNanos.getAsLong();
         try {
-            Thread.sleep(HEARING_MILLIS);
-            if (heirs().isEmpty()) {
+            Thread.sleep(ANNOUNCE_MILLIS);
+            if (successors().isEmpty()) {
                 return;
             }
             groups.leave(ShutdownStage.HANDING_OVER);
-            int volumes = giveVolumes();
-            await(GROUPS_MAX, () -> leads() == 0 || heirs().isEmpty());
+            int volumes = moveVolumes();
+            await(GROUPS_MAX, () -> primaryCount() == 0 || successors().isEmpty());
             groups.leave(ShutdownStage.LEAVING_GROUPS);
-            await(GROUPS_MAX, () -> !isMissed() || heirs().isEmpty());
-            giveControl();
+            await(GROUPS_MAX, () -> !isNeededMember() || successors().isEmpty());
+            transferLeadership();
             LOG.info(
                     "handed off {} volumes in {} ms; still primary of {} groups",
                     volumes,
                     (clockNanos.getAsLong() - began) / 1_000_000,
-                    leads());
+                    primaryCount());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private boolean isWithoutDuties() {
+    private boolean hasNothingToHandOff() {
         NodeRecord record = metadata.state().nodes().get(self.node());
         return !metadata.isInTouch()
                 || record == null
                 || record.incarnation() != self.incarnation()
-                || heirs().isEmpty();
+                || successors().isEmpty();
     }
 
     /** The nodes that can take over: reachable, active and not shutting down. */
-    private List<NodeRecord> heirs() {
+    private List<NodeRecord> successors() {
         return metadata.state().nodes().values().stream()
                 .filter(node -> !node.id().equals(self.node()))
                 .filter(node -> node.adminState() == NodeRecord.AdminState.ACTIVE)
@@ -118,14 +118,14 @@ final class GracefulShutdown {
                 .toList();
     }
 
-    private long leads() {
+    private long primaryCount() {
         return metadata.state().placementGroups().values().stream()
                 .filter(group -> group.isPrimary(self))
                 .count();
     }
 
     /** Whether this node is still a member of a group that could do without it. */
-    private boolean isMissed() {
+    private boolean isNeededMember() {
         ControlState state = metadata.state();
         return state.placementGroups().values().stream()
                 .filter(group -> group.isMember(self))
@@ -138,24 +138,24 @@ final class GracefulShutdown {
     private void await(Duration most, BooleanSupplier condition) throws InterruptedException {
         long end = clockNanos.getAsLong() + most.toNanos();
         while (!condition.getAsBoolean() && clockNanos.getAsLong() < end) {
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 
     /** Moves the volumes, active ones first; returns how many moved. */
-    private int giveVolumes() throws InterruptedException {
+    private int moveVolumes() throws InterruptedException {
         long end = clockNanos.getAsLong() + VOLUMES_MAX.toNanos();
         SortedMap<VolumeId, IoSample> used = moves.statistics();
         List<VolumeId> left = new ArrayList<>(owned(metadata.state()));
         left.sort(Comparator.comparing(volume -> !used.containsKey(volume)));
         int given = 0;
         while (!left.isEmpty() && clockNanos.getAsLong() < end) {
-            List<NodeRecord> heirs = heirs();
-            if (heirs.isEmpty()) {
+            List<NodeRecord> successors = successors();
+            if (successors.isEmpty()) {
                 break;
             }
             List<VolumeId> next = left.subList(0, Math.min(MOVES_MAX, left.size()));
-            given += give(next, heirs, end);
+            given += move(next, successors, end);
             next.clear();
         }
         return given;
@@ -168,23 +168,23 @@ final class GracefulShutdown {
                 .toList();
     }
 
-    private int give(List<VolumeId> volumes, List<NodeRecord> heirs, long endNanos)
+    private int move(List<VolumeId> volumes, List<NodeRecord> successors, long endNanos)
             throws InterruptedException {
         Map<NodeId, Integer> shares = new TreeMap<>();
-        heirs.forEach(heir -> shares.put(heir.id(), 0));
+        successors.forEach(successor -> shares.put(successor.id(), 0));
         for (VolumeRecord volume : metadata.state().volumes().values()) {
             shares.computeIfPresent(volume.owner().node(), (_, count) -> count + 1);
         }
         List<CompletableFuture<MoveResult>> results = new ArrayList<>();
         for (VolumeId volume : volumes) {
-            NodeId heir =
-                    heirs.stream()
+            NodeId successor =
+                    successors.stream()
                             .map(NodeRecord::id)
                             .min(Comparator.comparingInt(shares::get))
                             .orElseThrow();
-            shares.merge(heir, 1, Integer::sum);
+            shares.merge(successor, 1, Integer::sum);
             var result = new CompletableFuture<MoveResult>();
-            moves.move(volume, heir, Runnable::run, result::complete);
+            moves.move(volume, successor, Runnable::run, result::complete);
             results.add(result);
         }
         int given = 0;
@@ -203,14 +203,14 @@ final class GracefulShutdown {
     }
 
     /** Avoids an election timeout, during which the control plane would stall. */
-    private void giveControl() throws InterruptedException {
+    private void transferLeadership() throws InterruptedException {
         if (!metadata.isLeader()) {
             return;
         }
-        for (NodeRecord heir : heirs()) {
-            if (metadata.voters().contains(heir.id())) {
+        for (NodeRecord successor : successors()) {
+            if (metadata.voters().contains(successor.id())) {
                 try {
-                    server.transferLeadership(heir.id())
+                    server.transferLeadership(successor.id())
                             .get(CONTROL_MAX.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException | ExecutionException e) {
                     LOG.debug("the control plane will elect another leader: {}", e.toString());

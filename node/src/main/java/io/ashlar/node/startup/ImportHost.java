@@ -33,23 +33,23 @@ final class ImportHost implements ImportWriter {
     private final VolumeService volumes;
     private final Clock clock;
     private final Shard shard;
-    private final BooleanSupplier hostsWait;
+    private final BooleanSupplier isHostIoQueued;
     private final SortedMap<UUID, Session> sessions = new TreeMap<>();
-    private boolean looks;
+    private boolean isCheckScheduled;
 
     /**
-     * @param hostsWait see {@link ImportWriter#hostsWait}
+     * @param isHostIoQueued see {@link ImportWriter#isHostIoQueued}
      */
-    ImportHost(VolumeService volumes, Clock clock, Shard shard, BooleanSupplier hostsWait) {
+    ImportHost(VolumeService volumes, Clock clock, Shard shard, BooleanSupplier isHostIoQueued) {
         this.volumes = volumes;
         this.clock = clock;
         this.shard = shard;
-        this.hostsWait = hostsWait;
+        this.isHostIoQueued = isHostIoQueued;
     }
 
     @Override
-    public boolean hostsWait() {
-        return hostsWait.getAsBoolean();
+    public boolean isHostIoQueued() {
+        return isHostIoQueued.getAsBoolean();
     }
 
     @Override
@@ -75,7 +75,7 @@ final class ImportHost implements ImportWriter {
                     this::onEvent,
                     shard,
                     this::onAssociated);
-            look();
+            scheduleIdleCheck();
         }
 
         private void onAssociated(Association made) {
@@ -117,19 +117,19 @@ final class ImportHost implements ImportWriter {
         }
     }
 
-    private void look() {
-        if (looks) {
+    private void scheduleIdleCheck() {
+        if (isCheckScheduled) {
             return;
         }
-        looks = true;
+        isCheckScheduled = true;
         shard.schedule(
                 IDLE_NANOS,
                 () -> {
-                    looks = false;
+                    isCheckScheduled = false;
                     long now = clock.nanos();
                     List.copyOf(sessions.values()).forEach(session -> session.endIfIdle(now));
                     if (!sessions.isEmpty()) {
-                        look();
+                        scheduleIdleCheck();
                     }
                 });
     }

@@ -30,7 +30,7 @@ final class KeyRing implements AutoCloseable {
 
     static KeyRing open(Optional<Path> file) {
         KeyRing ring = new KeyRing(file);
-        ring.look();
+        ring.reload();
         if (file.isPresent()) {
             ring.thread.start();
         }
@@ -39,7 +39,7 @@ final class KeyRing implements AutoCloseable {
 
     /** Reloads the file first, so that a change is visible at once. */
     LocalKeys read() {
-        look();
+        reload();
         return state;
     }
 
@@ -52,14 +52,14 @@ final class KeyRing implements AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(INTERVAL);
-                look();
+                reload();
             }
         } catch (InterruptedException e) {
             // closed
         }
     }
 
-    private synchronized void look() {
+    private synchronized void reload() {
         if (file.isEmpty()) {
             return;
         }

@@ -343,7 +343,7 @@ public final class NodeAssembly implements AutoCloseable {
         if (configuration.bootstrap()) {
             opened(
                     "founding",
-                    new Founding(metadata, configuration, Planner::place, controlShard).start()
+                    new ClusterBootstrap(metadata, configuration, Planner::place, controlShard).start()
                             ::run);
         }
 
@@ -393,7 +393,7 @@ public final class NodeAssembly implements AutoCloseable {
         opened(
                 "graceful shutdown",
                 new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
-                        ::say);
+                        ::run);
         LOG.info(
                 "{} is up: iSCSI on {}{}",
                 self,
@@ -446,7 +446,7 @@ public final class NodeAssembly implements AutoCloseable {
                 DEVICE_WATCH_NANOS,
                 () -> {
                     if (devices.takeOutFailed()) {
-                        registration.devicesAre(devices.capacities());
+                        registration.updateDevices(devices.capacities());
                     }
                     watch(devices, registration, shard);
                 });
@@ -668,7 +668,7 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public DeviceId replace(DeviceId failed) {
             ChunkDevice device = deviceSet.replace(failed);
-            registration.devicesAre(deviceSet.capacities());
+            registration.updateDevices(deviceSet.capacities());
             groups.addDevice(device);
             registry.add(device);
             return device.id();

@@ -37,7 +37,7 @@ final class Registration {
     private boolean submitted;
     private boolean registered;
     private boolean ended;
-    private String lastComplaint = "";
+    private String lastWarning = "";
 
     /**
      * @param fatal called once, on the shard, when this process must exit
@@ -109,13 +109,13 @@ final class Registration {
 
     private void claimControllerRange(ControlState state) {
         if (ControllerRanges.free(state).isEmpty()) {
-            complain(
+            warnOnce(
                     "this node does not serve NVMe: other nodes have all "
                             + ControllerRanges.COUNT
                             + " ranges of controller ids; it takes the range of the next node that is removed");
         } else if (!submitted) {
             submitted = true;
-            metadata.submit(new Command.ClaimControllerRange(record.id()), shard, _ -> again());
+            metadata.submit(new Command.ClaimControllerRange(record.id()), shard, _ -> retryLater());
         }
     }
 
@@ -132,17 +132,17 @@ final class Registration {
                         submitted = false;
                         onState(metadata.state());
                     } else {
-                        complain(
+                        warnOnce(
                                 "not registered yet: this node has no contact with a leader;"
                                         + " check that the other voters are up, and that they"
                                         + " reach "
                                         + record.addresses().raft());
-                        again();
+                        retryLater();
                     }
                 });
     }
 
-    private void again() {
+    private void retryLater() {
         shard.schedule(
                 RETRY_NANOS,
                 () -> {
@@ -156,7 +156,7 @@ final class Registration {
      *
      * @param devices with the capacity of each
      */
-    void devicesAre(SequencedMap<DeviceId, Long> devices) {
+    void updateDevices(SequencedMap<DeviceId, Long> devices) {
         shard.execute(() -> {
             record = record.withDevices(devices);
             onState(metadata.state());
@@ -191,18 +191,18 @@ final class Registration {
                     end(OperatorException.start(message));
                     return;
                 }
-                complain("not registered: " + message);
+                warnOnce("not registered: " + message);
             }
-            case Outcome.Unknown unknown -> complain("not registered yet: " + unknown.message());
+            case Outcome.Unknown unknown -> warnOnce("not registered yet: " + unknown.message());
         }
         // Also after Applied: it is resubmitted if the view does not show it.
-        again();
+        retryLater();
     }
 
-    private void complain(String complaint) {
-        if (!complaint.equals(lastComplaint)) {
+    private void warnOnce(String complaint) {
+        if (!complaint.equals(lastWarning)) {
             LOG.warn("{}", complaint);
-            lastComplaint = complaint;
+            lastWarning = complaint;
         }
     }
 }

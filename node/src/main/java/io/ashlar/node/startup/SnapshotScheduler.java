@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotScheduler.class);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Retry delay after a failure. */
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long RETRY_MILLIS = 10_000;
 
     /**
      * Exceeds any normal clock skew; a last run further in the future was recorded by a wrong
@@ -65,9 +65,9 @@ final class SnapshotScheduler implements AutoCloseable {
     private void run() {
         try {
             while (true) {
-                Thread.sleep(LOOK);
+                Thread.sleep(POLL_INTERVAL);
                 if (metadata.isLeader()) {
-                    look();
+                    runDue();
                 }
             }
         } catch (InterruptedException e) {
@@ -76,7 +76,7 @@ final class SnapshotScheduler implements AutoCloseable {
     }
 
     /** Runs the schedules that are due. */
-    void look() throws InterruptedException {
+    void runDue() throws InterruptedException {
         if (metadata.state().recovery().isOpen()) {
             return; // a schedule that was deleted since would prune snapshots
         }
@@ -95,7 +95,7 @@ final class SnapshotScheduler implements AutoCloseable {
                 if (take(schedule, due, now)) {
                     await(done -> submit(new Command.NoteSchedule(schedule.name(), due), done));
                 } else {
-                    failed.put(schedule.name(), now + PATIENCE_MILLIS);
+                    failed.put(schedule.name(), now + RETRY_MILLIS);
                 }
                 prune(schedule); // also after a failure: the cluster may be at its limit
             }
@@ -104,7 +104,7 @@ final class SnapshotScheduler implements AutoCloseable {
 
     private boolean isWaiting(String schedule, long now) {
         Long until = failed.get(schedule);
-        return until != null && now < until && until - now <= PATIENCE_MILLIS;
+        return until != null && now < until && until - now <= RETRY_MILLIS;
     }
 
     /** Takes the snapshots for one due time; returns whether that time is done. */

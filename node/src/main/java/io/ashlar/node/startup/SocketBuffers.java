@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SocketBuffers {
     private static final Logger LOG = LoggerFactory.getLogger(SocketBuffers.class);
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Minimum, default and maximum size of a TCP receive buffer; also applies to IPv6. */
     static final Path LIMITS = Path.of("/proc/sys/net/ipv4/tcp_rmem");
@@ -30,19 +30,19 @@ final class SocketBuffers {
 
     SocketBuffers(Path limits) {
         this.limits = limits;
-        look();
+        poll();
     }
 
     /** Starts polling; returns an action that stops it. */
     Runnable start(Shard shard) {
-        shard.schedule(LOOK_NANOS, () -> again(shard));
+        shard.schedule(POLL_NANOS, () -> pollAgain(shard));
         return () -> ended = true;
     }
 
-    private void again(Shard shard) {
+    private void pollAgain(Shard shard) {
         if (!ended) {
-            look();
-            shard.schedule(LOOK_NANOS, () -> again(shard));
+            poll();
+            shard.schedule(POLL_NANOS, () -> pollAgain(shard));
         }
     }
 
@@ -51,7 +51,7 @@ final class SocketBuffers {
         return receiveBytesMax;
     }
 
-    void look() {
+    void poll() {
         int now = read();
         if (now > receiveBytesMax) {
             receiveBytesMax = now;

@@ -57,14 +57,14 @@ final class UsageRecorder implements AutoCloseable {
         try {
             while (true) {
                 Thread.sleep(UsageSamples.INTERVAL_MILLIS_MIN);
-                look();
+                sample();
             }
         } catch (InterruptedException e) {
             // closed
         }
     }
 
-    private void look() {
+    private void sample() {
         long used = 0;
         for (ChunkDevice device : devices.get()) {
             used += device.space().usedBytes();

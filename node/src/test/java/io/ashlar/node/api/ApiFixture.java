@@ -303,7 +303,7 @@ class ApiFixture {
                 }
 
                 @Override
-                public boolean hostsWait() {
+                public boolean isHostIoQueued() {
                     return false;
                 }
             };

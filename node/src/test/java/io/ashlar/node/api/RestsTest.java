@@ -19,11 +19,11 @@ final class RestsTest {
     /** Protects hosts from an import that fills the disks' queues. */
     @Test
     void piecesComeOneAfterTheOtherWhileHostsWait() throws Exception {
-        Rests rests = new Rests(() -> true);
+        TransferThrottle rests = new TransferThrottle(() -> true);
         AtomicInteger underWay = new AtomicInteger();
         List<Integer> seen =
                 all(() ->
-                        rests.between(() -> {
+                        rests.run(() -> {
                             int now = underWay.incrementAndGet();
                             Thread.yield();
                             underWay.decrementAndGet();
@@ -35,9 +35,9 @@ final class RestsTest {
     /** Protects the speed of an import that nobody is in the way of. */
     @Test
     void piecesGoBesideEachOtherWhileNoHostWaits() throws Exception {
-        Rests rests = new Rests(() -> false);
+        TransferThrottle rests = new TransferThrottle(() -> false);
         CyclicBarrier all = new CyclicBarrier(PIECES);
-        assertThat(all(() -> rests.between(() -> meet(all)))).hasSize(PIECES);
+        assertThat(all(() -> rests.run(() -> meet(all)))).hasSize(PIECES);
     }
 
     private static int meet(CyclicBarrier all) {

@@ -50,7 +50,7 @@ class SeenThenTest {
     }
 
     private String seen(long second) {
-        return SeenThen.snapshot(volume(), Instant.ofEpochSecond(second)).name();
+        return RewindTarget.snapshot(volume(), Instant.ofEpochSecond(second)).name();
     }
 
     private void isRefused(long second) {

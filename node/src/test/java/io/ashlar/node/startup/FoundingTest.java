@@ -52,7 +52,7 @@ class FoundingTest {
     }
 
     private void start(int voters) {
-        new Founding(metadata, configuration(voters), Planner::place, shard).start();
+        new ClusterBootstrap(metadata, configuration(voters), Planner::place, shard).start();
         shard.run();
     }
 
@@ -99,7 +99,7 @@ class FoundingTest {
     void writesTheSettingsAsACommand() {
         ClusterSettings later =
                 new ClusterSettings(Duration.ofMinutes(20), 16, true, 1 << 20, 1 << 30);
-        new Founding(metadata, configuration(1), later, Planner::place, shard).start();
+        new ClusterBootstrap(metadata, configuration(1), later, Planner::place, shard).start();
         shard.run();
         shard.fireTimers();
         assertThat(metadata.submitted)

@@ -77,7 +77,7 @@ class RegistrationTest {
         registration.start();
         shard.run();
         shard.fireTimers();
-        registration.devicesAre(new LinkedHashMap<>());
+        registration.updateDevices(new LinkedHashMap<>());
         shard.run();
         shard.fireTimers();
         NodeRecord node = metadata.state().nodes().get(new NodeId(1));

@@ -62,14 +62,14 @@ class SnapshotSchedulerTest {
     @Test
     void eachPointInTimeHasOneSnapshot() throws InterruptedException {
         schedule(2);
-        scheduler().look();
-        scheduler().look();
+        scheduler().runDue();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000");
         now += 3 * HOUR_MILLIS; // nobody led meanwhile
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000", "hourly-20261217-1300");
         now += HOUR_MILLIS;
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1300", "hourly-20261217-1400");
     }
 
@@ -82,7 +82,7 @@ class SnapshotSchedulerTest {
                         List.of(new Command.TakeSnapshots.Part(volume, 1)),
                         "hourly-20261217-1000",
                         now));
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).hasSize(1);
         assertThat(metadata.state().schedules().get("hourly").doneMillis())
                 .isEqualTo(Instant.parse("2026-12-17T10:00:00Z").toEpochMilli());
@@ -96,7 +96,7 @@ class SnapshotSchedulerTest {
         }
         metadata.apply(new Command.BeginImport(new VolumeId(3), 1, new UUID(9, 1), 0));
         take(4, "hourly-20261217-1000");
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000");
     }
 
@@ -106,9 +106,9 @@ class SnapshotSchedulerTest {
         for (int i = 0; i < Limits.SNAPSHOTS_PER_VOLUME_MAX; i++) {
             take(1, "hourly-20250101-%04d".formatted(i));
         }
-        scheduler().look();
+        scheduler().runDue();
         now += HOUR_MILLIS;
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1100");
     }
 
@@ -123,12 +123,12 @@ class SnapshotSchedulerTest {
         schedule(2);
         SnapshotScheduler scheduler = scheduler();
         metadata.inTouch = false;
-        scheduler.look();
+        scheduler.runDue();
         metadata.inTouch = true;
-        scheduler.look();
+        scheduler.runDue();
         assertThat(snapshots()).isEmpty();
         now += 10_000;
-        scheduler.look();
+        scheduler.runDue();
         assertThat(snapshots()).hasSize(1);
     }
 
@@ -136,10 +136,10 @@ class SnapshotSchedulerTest {
     @Test
     void aProtectedSnapshotStays() throws InterruptedException {
         schedule(1);
-        scheduler().look();
+        scheduler().runDue();
         metadata.apply(new Command.ChangeSnapshot(volume, 1, "hourly-20261217-1000", true));
         now += HOUR_MILLIS;
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1000", "hourly-20261217-1100");
     }
 
@@ -149,15 +149,15 @@ class SnapshotSchedulerTest {
         schedule(9);
         SnapshotScheduler scheduler = scheduler();
         now += 2 * HOUR_MILLIS;
-        scheduler.look();
+        scheduler.runDue();
         metadata.inTouch = false;
         now += HOUR_MILLIS;
-        scheduler.look(); // fails, and waits by that clock
+        scheduler.runDue(); // fails, and waits by that clock
         metadata.inTouch = true;
         now -= 3 * HOUR_MILLIS;
         for (int hour = 0; hour < 4; hour++) {
-            scheduler.look();
-            scheduler.look();
+            scheduler.runDue();
+            scheduler.runDue();
             now += HOUR_MILLIS;
         }
         assertThat(snapshots())
@@ -174,9 +174,9 @@ class SnapshotSchedulerTest {
     void aClockThatIsALittleBehindTakesNothingTwice() throws InterruptedException {
         schedule(2);
         now = Instant.parse("2026-12-17T11:00:01Z").toEpochMilli();
-        scheduler().look();
+        scheduler().runDue();
         now -= 3_000;
-        scheduler().look();
+        scheduler().runDue();
         assertThat(snapshots()).containsExactly("hourly-20261217-1100");
     }
 }

@@ -26,10 +26,10 @@ class SocketBuffersTest {
         SocketBuffers sockets = new SocketBuffers(limits);
         assertThat(sockets.receiveBytesMax()).isEqualTo(6 << 20);
         Files.writeString(limits, "4096\t131072\t33554432\n");
-        sockets.look();
+        sockets.poll();
         assertThat(sockets.receiveBytesMax()).isEqualTo(32 << 20);
         Files.writeString(limits, "4096\t131072\t6291456\n");
-        sockets.look();
+        sockets.poll();
         assertThat(sockets.receiveBytesMax()).isEqualTo(32 << 20); // of sockets that stand
     }
 

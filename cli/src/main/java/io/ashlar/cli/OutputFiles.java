@@ -4,8 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Checks that an output file can be written, before any work starts. */
-final class FileTrouble {
-    private FileTrouble() {}
+final class OutputFiles {
+    private OutputFiles() {}
 
     /**
      * @throws CliException if the file's directory is missing or not writable

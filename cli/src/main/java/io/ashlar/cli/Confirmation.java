@@ -10,14 +10,14 @@ import tools.jackson.databind.JsonNode;
  * The confirmation options of destructive commands. On a terminal they prompt first. Without one
  * they proceed, unless they delete data.
  */
-public final class Caution {
+public final class Confirmation {
     /**
      * A destructive action.
      *
      * @param what completes "this would ..."
      * @param deletes whether it deletes data, now or later
      */
-    public record Deed(String what, boolean deletes) {}
+    public record Action(String what, boolean deletes) {}
 
     @Option(
             names = {"-y", "--yes"},
@@ -30,7 +30,7 @@ public final class Caution {
     /** Sends a change after confirmation, or as a dry run, and prints the result. */
     void change(
             Connection connection,
-            Deed deed,
+            Action action,
             String method,
             String path,
             @Nullable Object body,
@@ -38,16 +38,16 @@ public final class Caution {
         if (dryRun) {
             String tried = path + (path.contains("?") ? "&" : "?") + "dryRun=true";
             JsonNode json = connection.client().change(method, tried, body);
-            connection.print(json, () -> would(deed));
+            connection.print(json, () -> would(action));
             return;
         }
-        confirm(deed);
+        confirm(action);
         JsonNode json = connection.client().change(method, path, body);
         connection.print(json, () -> done.apply(json));
     }
 
     /** Whether the action's description will be shown; otherwise it need not be computed. */
-    public boolean isTold() {
+    public boolean showsAction() {
         return dryRun || !yes;
     }
 
@@ -55,8 +55,8 @@ public final class Caution {
         return dryRun;
     }
 
-    public static String would(Deed deed) {
-        return "nothing was changed; this would " + deed.what() + "\n";
+    public static String would(Action action) {
+        return "nothing was changed; this would " + action.what() + "\n";
     }
 
     /**
@@ -64,20 +64,20 @@ public final class Caution {
      *
      * @throws CliException unless the action is confirmed
      */
-    public void confirm(Deed deed) {
+    public void confirm(Action action) {
         if (yes) {
             return;
         }
         Console console = System.console();
         if (console == null || !console.isTerminal()) {
-            if (deed.deletes()) {
+            if (action.deletes()) {
                 throw CliException.failed(
                         "not done, since there is no terminal to confirm on; pass --yes to "
-                                + deed.what());
+                                + action.what());
             }
             return;
         }
-        String answer = console.readLine("This will %s. Go on? [y/N] ", deed.what());
+        String answer = console.readLine("This will %s. Go on? [y/N] ", action.what());
         if (answer == null || !answer.strip().toLowerCase(java.util.Locale.ROOT).startsWith("y")) {
             throw CliException.failed("not done");
         }

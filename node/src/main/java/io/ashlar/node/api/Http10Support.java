@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * equivalent (RFC 9112, appendix C.2.2). That connection is closed right after the response,
  * because some clients read until end of stream.
  */
-final class OlderHttp implements ServerConnectionSelector {
+final class Http10Support implements ServerConnectionSelector {
     private static final String OLD = " HTTP/1.0";
     private static final String NEW = " HTTP/1.1";
 
@@ -112,7 +112,7 @@ final class OlderHttp implements ServerConnectionSelector {
             lines.add(line);
         }
         boolean isOld = !lines.isEmpty() && lines.getFirst().endsWith(OLD);
-        boolean isLast = isOld || lines.stream().anyMatch(OlderHttp::isClose);
+        boolean isLast = isOld || lines.stream().anyMatch(Http10Support::isClose);
         if (!isLast || lines.stream().anyMatch(line -> isNamed(line, "transfer-encoding"))) {
             return new Beginning(head, Long.MAX_VALUE);
         }

@@ -9,30 +9,30 @@ import java.util.function.Supplier;
  * Throttles exports and imports while host I/O is queued: transfers then run one at a time, and
  * each is followed by a pause of its own duration. Thread-safe.
  */
-final class Rests {
+final class TransferThrottle {
     /**
      * After this wait a transfer runs concurrently with others, so that its client does not time
      * out.
      */
-    private static final long TURN_SECONDS = 2;
+    private static final long WAIT_SECONDS_MAX = 2;
 
-    private final BooleanSupplier hostsWait;
+    private final BooleanSupplier isHostIoQueued;
     private final Semaphore turn = new Semaphore(1, true);
 
     /**
-     * @param hostsWait whether host I/O is queued now
+     * @param isHostIoQueued whether host I/O is queued now
      */
-    Rests(BooleanSupplier hostsWait) {
-        this.hostsWait = hostsWait;
+    TransferThrottle(BooleanSupplier isHostIoQueued) {
+        this.isHostIoQueued = isHostIoQueued;
     }
 
     /** Runs one transfer, with throttling if needed. */
-    <T> T between(Supplier<T> piece) {
-        boolean isAlone = hostsWait.getAsBoolean() && awaitTurn();
+    <T> T run(Supplier<T> piece) {
+        boolean isAlone = isHostIoQueued.getAsBoolean() && awaitTurn();
         try {
             long begun = System.nanoTime();
             T copied = piece.get();
-            if (hostsWait.getAsBoolean()) {
+            if (isHostIoQueued.getAsBoolean()) {
                 sleep(System.nanoTime() - begun);
             }
             return copied;
@@ -45,7 +45,7 @@ final class Rests {
 
     private boolean awaitTurn() {
         try {
-            return turn.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS);
+            return turn.tryAcquire(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

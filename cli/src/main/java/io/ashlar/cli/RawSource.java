@@ -17,10 +17,10 @@ import java.util.HexFormat;
  *
  * @param name for messages
  * @param bytes its size; {@link #UNKNOWN} for a pipe
- * @param print a fingerprint that identifies it on a resume
+ * @param fingerprint a fingerprint that identifies it on a resume
  * @param opener opens it at the first byte
  */
-record PlainContents(String name, long bytes, String print, Opener opener) {
+record RawSource(String name, long bytes, String fingerprint, Opener opener) {
     static final long UNKNOWN = -1;
 
     /** The fingerprint covers this many leading bytes. */
@@ -70,14 +70,14 @@ record PlainContents(String name, long bytes, String print, Opener opener) {
     /**
      * A fingerprint of the leading bytes and, for a regular file, its size and modification time.
      */
-    static String print(byte[] start, Path file) throws IOException {
+    static String fingerprint(byte[] start, Path file) throws IOException {
         BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
         return seen.isRegularFile()
-                ? print(start) + "/" + seen.size() + "/" + seen.lastModifiedTime().toInstant()
-                : print(start);
+                ? fingerprint(start) + "/" + seen.size() + "/" + seen.lastModifiedTime().toInstant()
+                : fingerprint(start);
     }
 
-    static String print(byte[] start) {
+    static String fingerprint(byte[] start) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(start));
         } catch (NoSuchAlgorithmException e) {

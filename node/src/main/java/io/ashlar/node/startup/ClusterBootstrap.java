@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
  * activates their newest common format version and creates the first pool. Every bootstrap node
  * runs this, but only the Raft leader acts. Idempotent. Confined to one shard.
  */
-final class Founding {
+final class ClusterBootstrap {
     /** Places the groups of a new pool. */
     interface Placer {
         List<Placement> place(int pgCount, int replicas, Collection<NodeRecord> nodes);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Founding.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long TICK_NANOS = 250_000_000L;
     static final String POOL = "default";
 
@@ -45,16 +45,16 @@ final class Founding {
     private boolean hasSettings;
     private boolean submitted;
     private boolean ended;
-    private String lastComplaint = "";
+    private String lastWarning = "";
 
-    Founding(MetadataClient metadata, NodeConfiguration configuration, Placer placer, Shard shard) {
+    ClusterBootstrap(MetadataClient metadata, NodeConfiguration configuration, Placer placer, Shard shard) {
         this(metadata, configuration, ClusterSettings.DEFAULT, placer, shard);
     }
 
     /**
      * @param settings the cluster's initial settings
      */
-    Founding(
+    ClusterBootstrap(
             MetadataClient metadata,
             NodeConfiguration configuration,
             ClusterSettings settings,
@@ -147,8 +147,8 @@ final class Founding {
                 outcome -> {
                     switch (outcome) {
                         case Outcome.Applied _ -> {}
-                        case Outcome.Rejected rejected -> complain(rejected.message());
-                        case Outcome.Unknown unknown -> complain(unknown.message());
+                        case Outcome.Rejected rejected -> warnOnce(rejected.message());
+                        case Outcome.Unknown unknown -> warnOnce(unknown.message());
                     }
                 });
     }
@@ -164,10 +164,10 @@ final class Founding {
                 });
     }
 
-    private void complain(String complaint) {
-        if (!complaint.equals(lastComplaint)) {
+    private void warnOnce(String complaint) {
+        if (!complaint.equals(lastWarning)) {
             LOG.warn("the cluster is not founded yet: {}", complaint);
-            lastComplaint = complaint;
+            lastWarning = complaint;
         }
     }
 }

@@ -18,12 +18,12 @@ import tools.jackson.databind.JsonNode;
  * A retrying client for long transfers. If a node is unreachable or has no leader, it tries the
  * others, for up to two minutes. All of its requests are idempotent. Thread-safe.
  */
-final class PatientClient {
+final class RetryingClient {
     /** Header with the checksum of a piece of data. */
     private static final String CHECKSUM = "Ashlar-Crc32c";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration REST = Duration.ofMillis(250);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
     private static final int STATUS_UNAVAILABLE = 503;
     private static final int STATUS_EMPTY = 204;
 
@@ -33,7 +33,7 @@ final class PatientClient {
     /** The index of the node that replied last. */
     private final AtomicInteger preferred = new AtomicInteger();
 
-    PatientClient(ApiClient client) {
+    RetryingClient(ApiClient client) {
         this.client = client;
         this.nodes = client.nodes();
     }
@@ -104,7 +104,7 @@ final class PatientClient {
             } catch (IOException e) {
                 problem = nodes.get(chosen) + " (" + Reason.of(e) + ")";
             }
-            if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+            if (System.nanoTime() - begun > RETRY_TIMEOUT.toNanos()) {
                 if (refused != null) {
                     ApiClient.body(refused); // throws with the node's message
                 }
@@ -113,14 +113,14 @@ final class PatientClient {
             }
             preferred.compareAndSet(seen, seen + 1);
             if (attempt % nodes.size() == nodes.size() - 1) {
-                rest();
+                sleep();
             }
         }
     }
 
-    private static void rest() {
+    private static void sleep() {
         try {
-            Thread.sleep(REST);
+            Thread.sleep(RETRY_DELAY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw CliException.failed("interrupted");

@@ -14,8 +14,8 @@ import java.util.Map;
  * always the newest snapshot taken by then: after a rollback, hosts saw an older snapshot, not the
  * rollback's safety snapshot.
  */
-final class SeenThen {
-    private SeenThen() {}
+final class RewindTarget {
+    private RewindTarget() {}
 
     static SnapshotRecord snapshot(VolumeRecord volume, Instant time) {
         SnapshotRecord newest =

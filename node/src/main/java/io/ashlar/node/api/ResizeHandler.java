@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * It is not a step of the request, so a rejected request has changed nothing and its retry is
  * evaluated again.
  */
-final class Shrinking {
+final class ResizeHandler {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss.SSS", Locale.ROOT)
                     .withZone(ZoneOffset.UTC);
@@ -34,7 +34,7 @@ final class Shrinking {
     private final SnapshotHandlers snapshots;
     private final SnapshotContents contents;
 
-    Shrinking(
+    ResizeHandler(
             ControlAccess control,
             LocalNode local,
             VolumeHandlers volumes,
@@ -68,7 +68,7 @@ final class Shrinking {
         if (!shrinks || bytes >= volume.bytes()) {
             return volumes.resize(name, request);
         }
-        if (discards || ChangeRequest.isTrialNow()) {
+        if (discards || ChangeRequest.isCurrentDryRun()) {
             shrink(volume, bytes, "");
         } else {
             shrinkChecked(volume, bytes);
@@ -77,7 +77,7 @@ final class Shrinking {
     }
 
     private ControlState shrink(VolumeRecord volume, long bytes, String keep) {
-        if (!ChangeRequest.isTrialNow() && ClientInput.isCurrentClosed()) {
+        if (!ChangeRequest.isCurrentDryRun() && ClientInput.isCurrentClosed()) {
             throw new ApiException(
                     409,
                     "client_gone",
@@ -108,7 +108,7 @@ final class Shrinking {
                         volume.id(),
                         Secret.of(Nonces.system().next(CopyPointRecord.KEY_BYTES)));
         ControlState before =
-                snapshots.changeAside(
+                snapshots.changeUnaudited(
                         volume,
                         held ->
                                 new Command.TakeCopyPoint(
