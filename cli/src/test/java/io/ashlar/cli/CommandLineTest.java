@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.commands.ApiBatch;
+import io.ashlar.cli.commands.TopCommand;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.cli.text.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;

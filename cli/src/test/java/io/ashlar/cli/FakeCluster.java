@@ -34,41 +34,41 @@ import tools.jackson.databind.json.JsonMapper;
  * A node with the volume {@code db}, which can be exported, and one that is being imported, as far
  * as the command uses them.
  */
-final class FakeCluster implements AutoCloseable {
+public final class FakeCluster implements AutoCloseable {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
     private static final Pattern SNAPSHOT =
             Pattern.compile("/v1/volumes/db/snapshots/([^/]+)(/extents|/data)?");
     private static final Pattern IMPORT = Pattern.compile("/v1/volumes/([^/]+)/import(/[a-z]+)?");
 
     /** What {@code db} contains, in all its snapshots. */
-    byte[] contents = new byte[0];
+    public byte[] contents = new byte[0];
 
     /** Data from here on is refused, as if the export was interrupted. */
-    long readableBytes = Long.MAX_VALUE;
+    public long readableBytes = Long.MAX_VALUE;
 
     /** Snapshots of {@code db}. */
-    final Map<String, UUID> snapshots = new TreeMap<>();
+    public final Map<String, UUID> snapshots = new TreeMap<>();
 
     /** What it seals streams with. */
-    ClusterKeys keys = ClusterKeys.of(List.of(ClusterKeys.newKey()));
+    public ClusterKeys keys = ClusterKeys.of(List.of(ClusterKeys.newKey()));
 
     /** Volumes as they are told, by name. */
-    final Map<String, String> volumes = new HashMap<>();
+    public final Map<String, String> volumes = new HashMap<>();
 
     /** What an import has written. */
-    byte[] imported = new byte[0];
+    public byte[] imported = new byte[0];
 
     /** How far an import is that was interrupted. */
-    long importedBytes;
+    public long importedBytes;
 
     /** Requests that change something, with their bodies. */
-    final List<String> changes = new ArrayList<>();
+    public final List<String> changes = new ArrayList<>();
 
-    final StringWriter out = new StringWriter();
-    final StringWriter err = new StringWriter();
+    public final StringWriter out = new StringWriter();
+    public final StringWriter err = new StringWriter();
     private final HttpServer server;
 
-    FakeCluster() throws IOException {
+    public FakeCluster() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", this::handle);
@@ -80,7 +80,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** Runs a verb against it; gives the exit code. */
-    int ashlar(String... arguments) {
+    public int ashlar(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--api", "http://127.0.0.1:" + port()));
         var line = Main.commandLine(arguments);

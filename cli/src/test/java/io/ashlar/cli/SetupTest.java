@@ -2,6 +2,7 @@ package io.ashlar.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

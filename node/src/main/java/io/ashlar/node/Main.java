@@ -4,7 +4,7 @@ import io.ashlar.common.Check;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
-import io.ashlar.node.startup.Logging;
+import io.ashlar.node.logging.Logging;
 import io.ashlar.node.startup.NodeAssembly;
 import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.ClusterSchemas;
-import io.ashlar.cli.CliException;
-import io.ashlar.cli.Confirmation;
-import io.ashlar.cli.StatusText;
-import io.ashlar.cli.Terminal;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.text.StatusText;
+import io.ashlar.cli.text.Terminal;
 import io.ashlar.common.ByteSize;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.VolumeSchemas;
-import io.ashlar.cli.ApiClient;
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;

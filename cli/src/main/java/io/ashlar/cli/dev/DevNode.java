@@ -1,6 +1,6 @@
 package io.ashlar.cli.dev;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.NodeJvm;
 import java.io.File;
 import java.io.IOException;

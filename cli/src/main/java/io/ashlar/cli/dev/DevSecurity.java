@@ -1,8 +1,8 @@
 package io.ashlar.cli.dev;
 
 import io.ashlar.api.AccessSchemas;
-import io.ashlar.cli.ApiClient;
-import io.ashlar.cli.Login;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Login;
 import io.ashlar.cli.setup.Enrollment;
 import io.ashlar.cli.setup.TlsFiles;
 import io.ashlar.common.DurableFile;

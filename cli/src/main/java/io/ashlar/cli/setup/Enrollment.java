@@ -1,9 +1,9 @@
 package io.ashlar.cli.setup;
 
 import io.ashlar.api.AccessSchemas;
-import io.ashlar.cli.ApiClient;
-import io.ashlar.cli.Credentials;
-import io.ashlar.cli.SecretFile;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Credentials;
+import io.ashlar.cli.common.SecretFile;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.ClusterTrust;
 import io.ashlar.security.JoinToken;

@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;

@@ -2,7 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.api.AccessSchemas.JoinOutline;
 import io.ashlar.api.AccessSchemas.RaftMember;
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

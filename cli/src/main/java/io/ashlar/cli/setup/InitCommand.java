@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.common.crypt.KeyFile;
 import io.ashlar.common.crypt.KeyFileException;
 import io.ashlar.security.CertificateAuthority;

@@ -1,7 +1,7 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
-import io.ashlar.cli.Credentials;
+import io.ashlar.cli.client.Credentials;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
 import io.ashlar.common.SavedText;
 import io.ashlar.security.ClusterTrust;

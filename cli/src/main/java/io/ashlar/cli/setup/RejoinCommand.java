@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.common.DurableFile;
 import io.ashlar.common.Reason;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,6 @@
 package io.ashlar.cli.setup;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ashlar.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ashlar.cli.CliException;
+import io.ashlar.cli.common.CliException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

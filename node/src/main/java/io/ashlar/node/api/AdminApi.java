@@ -4,6 +4,47 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.node.api.Routes.Route;
+import io.ashlar.node.api.access.AuditHandler;
+import io.ashlar.node.api.access.Authenticator;
+import io.ashlar.node.api.access.JoinHandlers;
+import io.ashlar.node.api.access.JoinTokenHandlers;
+import io.ashlar.node.api.access.JoinTokens;
+import io.ashlar.node.api.access.KeyHandlers;
+import io.ashlar.node.api.access.TokenHandlers;
+import io.ashlar.node.api.cluster.ClusterHandlers;
+import io.ashlar.node.api.cluster.DeviceHandlers;
+import io.ashlar.node.api.cluster.JobHandlers;
+import io.ashlar.node.api.cluster.JobStamps;
+import io.ashlar.node.api.cluster.NodeHandlers;
+import io.ashlar.node.api.cluster.PoolHandlers;
+import io.ashlar.node.api.cluster.RecoveryHandlers;
+import io.ashlar.node.api.cluster.SettingsHandlers;
+import io.ashlar.node.api.cluster.StopCheckHandler;
+import io.ashlar.node.api.cluster.UpgradeHandlers;
+import io.ashlar.node.api.hosts.HostGroupHandlers;
+import io.ashlar.node.api.hosts.HostHandlers;
+import io.ashlar.node.api.hosts.HostSecretHandlers;
+import io.ashlar.node.api.hosts.PathHandlers;
+import io.ashlar.node.api.hosts.Unmapping;
+import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.api.monitoring.CapacityHandlers;
+import io.ashlar.node.api.monitoring.DigestHandler;
+import io.ashlar.node.api.monitoring.HealthHandlers;
+import io.ashlar.node.api.monitoring.ScrubHandlers;
+import io.ashlar.node.api.monitoring.StatisticsHandlers;
+import io.ashlar.node.api.monitoring.SupportBundles;
+import io.ashlar.node.api.snapshots.ExportAudit;
+import io.ashlar.node.api.snapshots.ImportHandlers;
+import io.ashlar.node.api.snapshots.ScheduleHandlers;
+import io.ashlar.node.api.snapshots.SnapshotContents;
+import io.ashlar.node.api.snapshots.SnapshotHandlers;
+import io.ashlar.node.api.snapshots.TransferThrottle;
+import io.ashlar.node.api.volumes.DurabilityHandler;
+import io.ashlar.node.api.volumes.FenceHandlers;
+import io.ashlar.node.api.volumes.QosHandlers;
+import io.ashlar.node.api.volumes.ResizeHandler;
+import io.ashlar.node.api.volumes.TrashHandlers;
+import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,7 +66,7 @@ public final class AdminApi {
 
     private static final String DRY_RUN = "dryRun";
 
-    static final ClusterSchemas.Failure INTERNAL_FAILURE =
+    public static final ClusterSchemas.Failure INTERNAL_FAILURE =
             new ClusterSchemas.Failure(
                     "internal",
                     "the node failed to answer, which is a bug",
@@ -106,12 +147,12 @@ public final class AdminApi {
     }
 
     /** Whether the route transfers volume data or a stream key. */
-    boolean carriesData(String method, String path) {
+    public boolean carriesData(String method, String path) {
         return route(method, path).filter(Route::carriesData).isPresent();
     }
 
     /** Whether the request or its response carries up to 1 MiB of volume data. */
-    boolean carriesPiece(String method, String path) {
+    public boolean carriesPiece(String method, String path) {
         return route(method, path)
                 .filter(route -> route.carriesData() && route.pattern().getLast().equals("data"))
                 .isPresent();
@@ -127,7 +168,7 @@ public final class AdminApi {
     }
 
     /** Throws an {@link ApiException} if the caller may not use the route. Needs no body. */
-    void authorize(Caller caller, String method, String path) {
+    public void authorize(Caller caller, String method, String path) {
         route(method, path).ifPresent(route -> authorize(caller, route));
     }
 
@@ -146,19 +187,19 @@ public final class AdminApi {
     }
 
     /** Empty if the API is open. */
-    Optional<ApiSecurity> security() {
+    public Optional<ApiSecurity> security() {
         return security;
     }
 
     /** Identifies the caller; throws an {@link ApiException} if authentication fails. */
-    Caller authenticate(Authenticator.Presented request) {
+    public Caller authenticate(Authenticator.Presented request) {
         return authenticator
                 .map(secure -> secure.authenticate(request))
                 .orElseGet(() -> new Caller(request.origin(), request.user()));
     }
 
     /** Handles a request; never throws. */
-    ApiResponse handle(ApiRequest request) {
+    public ApiResponse handle(ApiRequest request) {
         try {
             return dispatch(request);
         } catch (ApiException e) {

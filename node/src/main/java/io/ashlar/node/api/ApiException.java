@@ -4,7 +4,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.metadata.command.Outcome;
 
 /** An error response. */
-final class ApiException extends RuntimeException {
+public final class ApiException extends RuntimeException {
     private static final String OUT_OF_TOUCH = "out_of_touch";
     private static final String UNKNOWN_OUTCOME = "unknown_outcome";
 
@@ -17,31 +17,31 @@ final class ApiException extends RuntimeException {
      * @param message what is wrong
      * @param remedy what to do
      */
-    ApiException(int status, String code, String message, String remedy) {
+    public ApiException(int status, String code, String message, String remedy) {
         super(message);
         this.status = status;
         this.failure = new ClusterSchemas.Failure(code, message, remedy);
     }
 
-    static ApiException invalid(String message, String remedy) {
+    public static ApiException invalid(String message, String remedy) {
         return new ApiException(400, "invalid", message, remedy);
     }
 
-    static ApiException notFound(String message, String remedy) {
+    public static ApiException notFound(String message, String remedy) {
         return new ApiException(404, "not_found", message, remedy);
     }
 
     /** The node has no leader, and has changed nothing. */
-    static ApiException outOfTouch(String message, String remedy) {
+    public static ApiException outOfTouch(String message, String remedy) {
         return new ApiException(503, OUT_OF_TOUCH, message, remedy);
     }
 
-    static ApiException unknownOutcome(String message, String remedy) {
+    public static ApiException unknownOutcome(String message, String remedy) {
         return new ApiException(503, UNKNOWN_OUTCOME, message, remedy);
     }
 
     /** Converts a rejection by the state machine, whose messages read "problem; remedy". */
-    static ApiException of(Outcome.Rejected rejected) {
+    public static ApiException of(Outcome.Rejected rejected) {
         String message = rejected.message();
         int semicolon = message.lastIndexOf("; ");
         String problem = semicolon < 0 ? message : message.substring(0, semicolon);
@@ -61,11 +61,11 @@ final class ApiException extends RuntimeException {
         return status == 404 || failure.code().equals(OUT_OF_TOUCH);
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 
-    ClusterSchemas.Failure failure() {
+    public ClusterSchemas.Failure failure() {
         return failure;
     }
 }

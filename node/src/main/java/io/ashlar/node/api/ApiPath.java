@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
  * Request paths. They are decoded, except that a slash or a percent sign within a segment stays
  * escaped: host names may contain both.
  */
-final class ApiPath {
+public final class ApiPath {
     private ApiPath() {}
 
     /**
      * @param raw as the client sent it
      * @param decoded the same, fully decoded
      */
-    static String of(String raw, String decoded) {
+    public static String of(String raw, String decoded) {
         String upper = raw.toUpperCase(Locale.ROOT);
         if (!upper.contains("%2F") && !upper.contains("%25")) {
             return decoded;

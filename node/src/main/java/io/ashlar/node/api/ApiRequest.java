@@ -24,18 +24,18 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
  * @param body may be empty
  * @param key the idempotency key; empty if there is none
  */
-record ApiRequest(
+public record ApiRequest(
         String method,
         String path,
         Map<String, String> query,
         byte[] body,
         Caller caller,
         String key) {
-    ApiRequest {
+    public ApiRequest {
         query = Map.copyOf(query);
     }
 
-    ApiRequest(String method, String path, Map<String, String> query, byte[] body) {
+    public ApiRequest(String method, String path, Map<String, String> query, byte[] body) {
         this(method, path, query, body, Caller.UNKNOWN, "");
     }
 
@@ -69,7 +69,7 @@ record ApiRequest(
     }
 
     /** Parses the body; unknown fields are rejected by name. */
-    <T> T body(Class<T> type) {
+    public <T> T body(Class<T> type) {
         if (body.length == 0) {
             throw ApiException.invalid("the request has no body", "send a JSON object");
         }
@@ -146,12 +146,12 @@ record ApiRequest(
                                                 : "an object";
     }
 
-    @Nullable String query(String key) {
+    public @Nullable String query(String key) {
         return query.get(key);
     }
 
     /** A boolean query parameter; false if absent. */
-    boolean flag(String key) {
+    public boolean flag(String key) {
         String text = query.getOrDefault(key, "false");
         if (!text.equals("true") && !text.equals("false")) {
             throw ApiException.invalid("'" + key + "' is '" + text + "'", "give true or false");
@@ -160,7 +160,7 @@ record ApiRequest(
     }
 
     /** A byte offset from the query, below {@code end} unless that is 0; 0 if absent. */
-    long query(String key, long end) {
+    public long query(String key, long end) {
         String text = query.getOrDefault(key, "0");
         try {
             long value = Long.parseLong(text);
@@ -175,7 +175,7 @@ record ApiRequest(
     }
 
     /** An integer query parameter. */
-    int query(String key, int min, int max, int absent) {
+    public int query(String key, int min, int max, int absent) {
         String text = query.get(key);
         if (text == null) {
             return absent;

@@ -9,24 +9,24 @@ import java.util.Map;
  * @param body may be empty
  * @param headers additional headers
  */
-record ApiResponse(int status, String contentType, byte[] body, Map<String, String> headers) {
-    static final String JSON = "application/json";
+public record ApiResponse(int status, String contentType, byte[] body, Map<String, String> headers) {
+    public static final String JSON = "application/json";
     private static final String CACHE_CONTROL = "Cache-Control";
 
-    ApiResponse(int status, String contentType, byte[] body) {
+    public ApiResponse(int status, String contentType, byte[] body) {
         this(status, contentType, body, Map.of());
     }
 
-    static ApiResponse ok(Object view) {
+    public static ApiResponse ok(Object view) {
         return json(200, view);
     }
 
-    static ApiResponse created(Object view) {
+    public static ApiResponse created(Object view) {
         return json(201, view);
     }
 
     /** A response that must not be cached or stored in the control state. */
-    static ApiResponse secret(int status, Object view) {
+    public static ApiResponse secret(int status, Object view) {
         return new ApiResponse(
                 status,
                 JSON,
@@ -38,11 +38,11 @@ record ApiResponse(int status, String contentType, byte[] body, Map<String, Stri
         return headers.containsKey(CACHE_CONTROL);
     }
 
-    static ApiResponse empty() {
+    public static ApiResponse empty() {
         return new ApiResponse(204, JSON, new byte[0]);
     }
 
-    static ApiResponse json(int status, Object view) {
+    public static ApiResponse json(int status, Object view) {
         return new ApiResponse(status, JSON, Json.MAPPER.writeValueAsBytes(view));
     }
 }

@@ -16,12 +16,12 @@ public record ApiSecurity(
         PeerTls tls,
         String localTokenHash,
         NodeConfiguration configuration) {
-    String caFingerprint() {
+    public String caFingerprint() {
         return ClusterTrust.fingerprint(credentials.authority().certificate());
     }
 
     /** The error for operations that an open cluster lacks. */
-    static ApiException notSecure() {
+    public static ApiException notSecure() {
         return new ApiException(
                 409,
                 "not_secure",

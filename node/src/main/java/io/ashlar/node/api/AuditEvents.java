@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.node.api.local.LocalNode;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -12,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Audits requests that submit no command and must work without a leader, and so bypass {@link
  * Changes}. An event always goes to this node's log, and with a leader to the audit log.
  */
-final class AuditEvents {
+public final class AuditEvents {
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.audit");
 
     private final ControlAccess control;
@@ -28,7 +29,7 @@ final class AuditEvents {
      *
      * @param detail replaces the request's query and body
      */
-    boolean record(ApiRequest request, Map<String, String> detail) {
+    public boolean record(ApiRequest request, Map<String, String> detail) {
         AdminRequest event = describe(request, detail).toAdminRequest();
         LOG.info(
                 "{} {} from {}{}",
@@ -49,7 +50,7 @@ final class AuditEvents {
     }
 
     /** Runs a call to another node, so that its audit entry names the caller of this request. */
-    ApiResponse onBehalfOf(ApiRequest request, Supplier<ApiResponse> call) {
+    public ApiResponse onBehalfOf(ApiRequest request, Supplier<ApiResponse> call) {
         return ScopedValue.where(ChangeRequest.CURRENT, describe(request, Map.of()))
                 .call(call::get);
     }

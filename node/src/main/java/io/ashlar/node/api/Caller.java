@@ -11,34 +11,34 @@ import io.ashlar.metadata.state.Role;
  * @param user its operating system user, unverified; may be empty
  * @param token the name of the token that authenticated it; empty if the API is open
  */
-record Caller(String address, String user, String token, Grant grant) {
+public record Caller(String address, String user, String token, Grant grant) {
     /** Header in which {@code ashlar} names the user that runs it. */
-    static final String USER_HEADER = "Ashlar-User";
+    public static final String USER_HEADER = "Ashlar-User";
 
     /** Header in which a node that forwards a request names its source address. */
-    static final String FOR_HEADER = "Ashlar-For";
+    public static final String FOR_HEADER = "Ashlar-For";
 
     /** Header in which a node that forwards a request names its token. */
-    static final String TOKEN_HEADER = "Ashlar-Token-Name";
+    public static final String TOKEN_HEADER = "Ashlar-Token-Name";
 
     static final Caller UNKNOWN = new Caller("", "");
 
     /** A caller's permissions. */
-    sealed interface Grant {}
+    public sealed interface Grant {}
 
     /**
      * The operations of a role.
      *
      * @param tokenHash of the API token; empty for a node, its local token, and an open API
      */
-    record ByRole(Role role, String tokenHash) implements Grant {
-        ByRole(Role role) {
+    public record ByRole(Role role, String tokenHash) implements Grant {
+        public ByRole(Role role) {
             this(role, "");
         }
     }
 
     /** Only permits a join, with the token that has this hash. */
-    record ToJoin(String hash) implements Grant {}
+    public record ToJoin(String hash) implements Grant {}
 
     /** A caller of an open API. */
     Caller(String address, String user) {
@@ -46,16 +46,16 @@ record Caller(String address, String user, String token, Grant grant) {
     }
 
     /** Empty unless an API token authenticated the caller. */
-    String tokenHash() {
+    public String tokenHash() {
         return grant instanceof ByRole(_, String hash) ? hash : "";
     }
 
-    boolean isRevokedIn(ControlState state) {
+    public boolean isRevokedIn(ControlState state) {
         return !tokenHash().isEmpty() && state.access().tokenWithHash(tokenHash()).isEmpty();
     }
 
     /** The response of {@code GET /v1/identity}. */
-    AccessSchemas.Identity identity() {
+    public AccessSchemas.Identity identity() {
         String role =
                 grant instanceof ByRole(Role granted, _) ? granted.label() : Contract.JOIN_ROLE;
         return new AccessSchemas.Identity(role, token.isEmpty() ? null : token);

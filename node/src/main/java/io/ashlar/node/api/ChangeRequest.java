@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  * The context of a mutating request while its handler runs. It is bound to the handler's thread, so
  * that every submitted command is tagged with it. Confined to that thread.
  */
-final class ChangeRequest {
+public final class ChangeRequest {
     static final ScopedValue<ChangeRequest> CURRENT = ScopedValue.newInstance();
 
     /**
@@ -81,7 +81,7 @@ final class ChangeRequest {
         return isDryRun;
     }
 
-    static boolean isCurrentDryRun() {
+    public static boolean isCurrentDryRun() {
         return current().map(ChangeRequest::isDryRun).orElse(false);
     }
 
@@ -131,7 +131,7 @@ final class ChangeRequest {
         }
     }
 
-    static void checkTimeOfCurrent() {
+    public static void checkTimeOfCurrent() {
         current().ifPresent(ChangeRequest::checkTime);
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.DoneRequest;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.node.api.local.LocalNode;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Blocking access to the control state, for API handlers. */
-final class ControlAccess {
+public final class ControlAccess {
     private static final int TIMEOUT_SECONDS = 30;
 
     /** How long a status request waits for a leader before it uses the local view. */
@@ -25,31 +25,31 @@ final class ControlAccess {
 
     private final MetadataClient client;
 
-    ControlAccess(MetadataClient client) {
+    public ControlAccess(MetadataClient client) {
         this.client = client;
     }
 
     /** Runs a read in which {@link #current} returns the local view, even without a leader. */
-    static <T> T withoutBarriers(Supplier<T> read) {
+    public static <T> T withoutBarriers(Supplier<T> read) {
         return ScopedValue.where(WITHOUT_BARRIERS, true).call(read::get);
     }
 
     /** The local view, which may be stale. */
-    ControlState newest() {
+    public ControlState newest() {
         ControlState real = client.state();
         return ChangeRequest.current().map(change -> change.visibleState(real)).orElse(real);
     }
 
-    boolean isInTouch() {
+    public boolean isInTouch() {
         return client.isInTouch();
     }
 
-    boolean isLeader() {
+    public boolean isLeader() {
         return client.isLeader();
     }
 
     /** A linearizable read: the view includes every change acknowledged before this call. */
-    ControlState current() {
+    public ControlState current() {
         if (WITHOUT_BARRIERS.isBound()) {
             return newest();
         }
@@ -66,7 +66,7 @@ final class ControlAccess {
      * requests that must always be answered. A node that has just started may then show a very old
      * state.
      */
-    ControlState newestKnown() {
+    public ControlState newestKnown() {
         var done = new CompletableFuture<Long>();
         client.readBarrier(Runnable::run, done::complete);
         await(done.completeOnTimeout(-1L, STATUS_WAIT_SECONDS, TimeUnit.SECONDS), -1L);
@@ -77,7 +77,7 @@ final class ControlAccess {
      * Submits a command as a step of the current request, if any. Throws an {@link ApiException}
      * unless it was applied.
      */
-    Outcome.Applied submit(Command command) {
+    public Outcome.Applied submit(Command command) {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(request -> request.authorize(client.state(), command));
         if (change.isPresent() && change.get().isDryRun()) {
@@ -90,7 +90,7 @@ final class ControlAccess {
     }
 
     /** Like the method above, but not as a step of the current request. */
-    Outcome.Applied submitPlain(Command command) {
+    public Outcome.Applied submitPlain(Command command) {
         var done = new CompletableFuture<Outcome>();
         client.submit(command, Runnable::run, done::complete);
         return applied(outcome(done));
@@ -103,7 +103,7 @@ final class ControlAccess {
      * @param start starts the operation, given a function that tags the command and a callback for
      *     the outcome
      */
-    Outcome.Applied submitted(BiConsumer<UnaryOperator<Command>, Consumer<Outcome>> start) {
+    public Outcome.Applied submitted(BiConsumer<UnaryOperator<Command>, Consumer<Outcome>> start) {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(ChangeRequest::checkTime);
         var done = new CompletableFuture<Outcome>();
@@ -114,7 +114,7 @@ final class ControlAccess {
     }
 
     /** Like the method above, but not as a step of the current request. */
-    Outcome.Applied submittedPlain(Consumer<Consumer<Outcome>> start) {
+    public Outcome.Applied submittedPlain(Consumer<Consumer<Outcome>> start) {
         var done = new CompletableFuture<Outcome>();
         start.accept(done::complete);
         return applied(outcome(done));

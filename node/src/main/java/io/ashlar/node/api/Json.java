@@ -7,8 +7,8 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The JSON mappers: strict with what clients send, and bounded in depth and length. */
-final class Json {
-    static final JsonMapper MAPPER =
+public final class Json {
+    public static final JsonMapper MAPPER =
             JsonMapper.builder(
                             JsonFactory.builder()
                                     .streamReadConstraints(

@@ -3,7 +3,7 @@ package io.ashlar.node.startup;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.node.OperatorException;
-import io.ashlar.node.api.ApiServer;
+import io.ashlar.node.api.http.ApiServer;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.lang.management.ManagementFactory;

@@ -7,6 +7,7 @@ import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.logging.Logging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * A secure node's credentials. A background thread renews the certificate, and records the node's
  * key in the control state if joining did not.
  */
-final class NodeSecurity implements AutoCloseable {
+public final class NodeSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
     private final NodeConfiguration configuration;
@@ -91,7 +91,7 @@ final class NodeSecurity implements AutoCloseable {
         };
     }
 
-    Instant certificateEnd() {
+    public Instant certificateEnd() {
         return credentials.certificate().getNotAfter().toInstant();
     }
 

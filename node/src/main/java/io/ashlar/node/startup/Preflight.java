@@ -5,6 +5,7 @@ import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.services.MetadataReserve;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
@@ -15,7 +16,7 @@ import java.nio.file.Path;
  * Checks ports and disks before anything is opened, so that common problems give a one-line error
  * and change nothing. Other problems are reported by the component that hits them.
  */
-final class Preflight {
+public final class Preflight {
     /** Free space that the Raft log and the state files need at the first start. */
     private static final long METADATA_BYTES_MIN = 64L << 20;
 
@@ -70,7 +71,7 @@ final class Preflight {
     }
 
     /** Rejects a disk with too little free space. */
-    static void space(NodeConfiguration configuration, String key, Path directory, long bytesMin) {
+    public static void space(NodeConfiguration configuration, String key, Path directory, long bytesMin) {
         long usable;
         try {
             usable = Files.getFileStore(directory).getUsableSpace();

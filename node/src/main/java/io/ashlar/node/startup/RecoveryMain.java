@@ -7,6 +7,7 @@ import io.ashlar.metadata.recovery.RecoveryFiles;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.ConfigurationFile;
+import io.ashlar.node.logging.Logging;
 import io.ashlar.node.recovery.RecoveryStart;
 import io.ashlar.node.recovery.StoppedNode;
 import java.io.IOException;

@@ -25,6 +25,11 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.FakeSnapshots;
 import io.ashlar.node.Fixtures;
+import io.ashlar.node.api.local.Growth;
+import io.ashlar.node.api.local.ImportWriter;
+import io.ashlar.node.api.local.LocalDevice;
+import io.ashlar.node.api.local.LocalKeys;
+import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.support.BundleWriter;
 import io.ashlar.node.support.Diagnostics;
 import io.ashlar.replication.BlockGroups;
@@ -73,8 +78,8 @@ import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The real interface of one node of a small cluster; the others answer as they are told. */
-class ApiFixture {
-    final FakeMetadata metadata = Fixtures.founded();
+public class ApiFixture {
+    public final FakeMetadata metadata = Fixtures.founded();
     final Set<Integer> down = new HashSet<>();
 
     /** Nodes that answer heartbeats although they are in {@link #down}. */
@@ -93,7 +98,7 @@ class ApiFixture {
     /** Of nodes that have other cluster keys than {@link #KEYS}. */
     final Map<Integer, List<KeyId>> otherKeys = new HashMap<>();
 
-    final AdminApi api = api(Optional.empty());
+    public final AdminApi api = api(Optional.empty());
 
     final AdminApi api(Optional<ApiSecurity> security) {
         return new AdminApi(
@@ -101,15 +106,15 @@ class ApiFixture {
     }
 
     /** The sessions and controllers of node 1. */
-    final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
+    public final Map<HostProtocol, List<AssociationId>> associations = new HashMap<>();
 
     /** The volumes whose owners were asked to fence unmapped hosts, and to hold all I/O. */
-    final List<VolumeId> fenced = new CopyOnWriteArrayList<>();
+    public final List<VolumeId> fenced = new CopyOnWriteArrayList<>();
 
-    final List<VolumeId> held = new CopyOnWriteArrayList<>();
+    public final List<VolumeId> held = new CopyOnWriteArrayList<>();
 
     /** Volumes whose owners answer neither request. */
-    final Set<VolumeId> unavailable = new HashSet<>();
+    public final Set<VolumeId> unavailable = new HashSet<>();
 
     /** What was written by imports. */
     final List<IoRequest> imported = new ArrayList<>();
@@ -134,7 +139,7 @@ class ApiFixture {
                     Optional.empty());
 
     /** Every route of the interface, as {@code METHOD /path}. */
-    static List<String> routes() {
+    public static List<String> routes() {
         return new ApiFixture().api.routes();
     }
 
@@ -184,7 +189,7 @@ class ApiFixture {
         }
     }
 
-    final class FakeLocal implements LocalNode {
+    public final class FakeLocal implements LocalNode {
         @Override
         public List<HealthSchemas.Condition> conditions() {
             return localConditions.get();
@@ -457,12 +462,12 @@ class ApiFixture {
         }
     }
 
-    ApiResponse send(String method, String path, String body) {
+    public ApiResponse send(String method, String path, String body) {
         return api.handle(
                 new ApiRequest(method, path, Map.of(), body.getBytes(StandardCharsets.UTF_8)));
     }
 
-    ApiResponse send(String method, String path, String body, String key) {
+    public ApiResponse send(String method, String path, String body, String key) {
         return api.handle(
                 new ApiRequest(
                         method,
@@ -479,7 +484,7 @@ class ApiFixture {
         return Json.MAPPER.readValue(response.body(), type);
     }
 
-    ClusterSchemas.Failure failure(ApiResponse response, int status) {
+    public ClusterSchemas.Failure failure(ApiResponse response, int status) {
         assertThat(response.status()).isEqualTo(status);
         ClusterSchemas.Failure failure =
                 Json.MAPPER.readValue(response.body(), ClusterSchemas.Failure.class);
@@ -488,7 +493,7 @@ class ApiFixture {
         return failure;
     }
 
-    VolumeSchemas.Volume create(String body) {
+    public VolumeSchemas.Volume create(String body) {
         ApiResponse response = send("POST", "/v1/volumes", body);
         assertThat(response.status())
                 .as(new String(response.body(), StandardCharsets.UTF_8))
@@ -496,7 +501,7 @@ class ApiFixture {
         return Json.MAPPER.readValue(response.body(), VolumeSchemas.Volume.class);
     }
 
-    ApiResponse query(String method, String path, String query, String body) {
+    public ApiResponse query(String method, String path, String query, String body) {
         String[] pair = query.split("=", 2);
         return api.handle(
                 new ApiRequest(

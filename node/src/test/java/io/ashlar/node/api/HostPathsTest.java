@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.BootTimeClock;
+import io.ashlar.node.api.http.ApiServer;
 import io.ashlar.node.configuration.HostPort;
 import java.net.ServerSocket;
 import java.net.URI;

@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.node.api.snapshots.TransferThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -7,6 +7,7 @@ import io.ashlar.api.AccessSchemas;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.NodeAdmission;
+import io.ashlar.node.api.http.ApiServer;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;

@@ -8,6 +8,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.Fixtures;
+import io.ashlar.node.api.snapshots.RewindTarget;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.node.api.monitoring.SupportBundles;
 import io.ashlar.node.support.Diagnostics;
 import io.ashlar.security.Secrets;
 import java.io.ByteArrayInputStream;

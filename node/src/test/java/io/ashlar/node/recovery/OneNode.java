@@ -14,7 +14,7 @@ import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.Fixtures;
-import io.ashlar.node.api.LocalDevice;
+import io.ashlar.node.api.local.LocalDevice;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.NodeConfiguration;
 import java.io.IOException;

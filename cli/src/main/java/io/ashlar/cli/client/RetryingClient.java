@@ -1,0 +1,130 @@
+package io.ashlar.cli.client;
+
+import io.ashlar.cli.common.CliException;
+import io.ashlar.common.Crc32c;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * A retrying client for long transfers. If a node is unreachable or has no leader, it tries the
+ * others, for up to two minutes. All of its requests are idempotent. Thread-safe.
+ */
+public final class RetryingClient {
+    /** Header with the checksum of a piece of data. */
+    private static final String CHECKSUM = "Ashlar-Crc32c";
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(250);
+    private static final int STATUS_UNAVAILABLE = 503;
+    private static final int STATUS_EMPTY = 204;
+
+    private final ApiClient client;
+    private final List<URI> nodes;
+
+    /** The index of the node that replied last. */
+    private final AtomicInteger preferred = new AtomicInteger();
+
+    public RetryingClient(ApiClient client) {
+        this.client = client;
+        this.nodes = client.nodes();
+    }
+
+    public JsonNode get(String path) {
+        return ApiClient.body(send("GET", path, null));
+    }
+
+    public <T> T get(String path, Class<T> type) {
+        return Views.of(get(path), type);
+    }
+
+    /** Reads a piece of data and verifies its checksum; empty if it is all zeros. */
+    public Optional<Payload> read(String path) {
+        for (int attempt = 1; ; attempt++) {
+            HttpResponse<byte[]> response = send("GET", path, null);
+            if (response.statusCode() == STATUS_EMPTY) {
+                return Optional.empty();
+            }
+            if (response.statusCode() != 200) {
+                ApiClient.body(response); // throws with the node's message
+            }
+            byte[] data = response.body();
+            String sum = response.headers().firstValue(CHECKSUM).orElse("");
+            if (sum.equals(checksum(data))) {
+                return Optional.of(Payload.of(data));
+            }
+            if (attempt == nodes.size() + 1) {
+                throw CliException.failed(
+                        "responses from "
+                                + response.uri()
+                                + " are repeatedly corrupted in transit; check the network and"
+                                + " this machine's memory");
+            }
+            preferred.incrementAndGet();
+        }
+    }
+
+    private static String checksum(byte[] data) {
+        return String.format(Locale.ROOT, "%08x", Crc32c.of(data, 0, data.length));
+    }
+
+    /** Writes a piece of data, with its checksum. */
+    public void write(String path, Payload data) {
+        byte[] body = data.toByteArray();
+        ApiClient.body(send("PUT", path + "&checksum=" + checksum(body), body));
+    }
+
+    public void put(String path) {
+        ApiClient.body(send("PUT", path, null));
+    }
+
+    private HttpResponse<byte[]> send(String method, String path, byte @Nullable [] body) {
+        long begun = System.nanoTime();
+        HttpResponse<byte[]> refused = null;
+        for (int attempt = 0; ; attempt++) {
+            int seen = preferred.get();
+            int chosen = Math.floorMod(seen, nodes.size());
+            String problem;
+            try {
+                HttpResponse<byte[]> response =
+                        client.exchange(nodes.get(chosen), method, path, body);
+                if (response.statusCode() != STATUS_UNAVAILABLE) {
+                    return response;
+                }
+                refused = response;
+                problem = "";
+            } catch (IOException e) {
+                problem = nodes.get(chosen) + " (" + Reason.of(e) + ")";
+            }
+            if (System.nanoTime() - begun > RETRY_TIMEOUT.toNanos()) {
+                if (refused != null) {
+                    ApiClient.body(refused); // throws with the node's message
+                }
+                throw CliException.unreachable(
+                        "no node answers, the last was " + problem + "; start one, and --resume");
+            }
+            preferred.compareAndSet(seen, seen + 1);
+            if (attempt % nodes.size() == nodes.size() - 1) {
+                sleep();
+            }
+        }
+    }
+
+    private static void sleep() {
+        try {
+            Thread.sleep(RETRY_DELAY);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CliException.failed("interrupted");
+        }
+    }
+}

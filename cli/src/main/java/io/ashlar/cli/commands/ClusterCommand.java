@@ -1,0 +1,181 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.setup.InitCommand;
+import io.ashlar.cli.setup.SecureCommand;
+import io.ashlar.common.ByteSize;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar cluster}. */
+@Command(
+        name = "cluster",
+        description = "Set up or secure a cluster; show and change its settings.",
+        subcommands = {InitCommand.class, SecureCommand.class})
+public final class ClusterCommand {
+    @Command(name = "show", description = "Show the settings.")
+    void show(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/settings");
+        connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
+    }
+
+    @Command(name = "set", description = "Change the given settings, with immediate effect.")
+    void set(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--away",
+                            paramLabel = "TIME",
+                            description =
+                                    "How long a node can be down before its replicas are rebuilt"
+                                            + " elsewhere, for example 90s, 10min, 2h or 1d.")
+                    @Nullable String away,
+            @Option(
+                            names = "--moves-per-node",
+                            paramLabel = "N",
+                            description =
+                                    "Maximum number of groups that a node receives or sends at a"
+                                            + " time while rebalancing or rebuilding.")
+                    @Nullable Integer moves,
+            @Option(
+                            names = "--rebalance",
+                            paramLabel = "true|false",
+                            arity = "1",
+                            description =
+                                    "Whether data is rebalanced automatically, or only by 'ashlar"
+                                            + " rebalance'.")
+                    @Nullable Boolean rebalance,
+            @Option(
+                            names = "--copy-rate-min",
+                            paramLabel = "SIZE",
+                            description =
+                                    "Bytes per second at which a node copies to others even under"
+                                            + " heavy host I/O, for example 16MiB.")
+                    @Nullable String copyMin,
+            @Option(
+                            names = "--copy-rate-max",
+                            paramLabel = "SIZE",
+                            description =
+                                    "Maximum bytes per second at which a node copies to others.")
+                    @Nullable String copyMax,
+            @Option(
+                            names = "--explicit-alua",
+                            paramLabel = "true|false",
+                            arity = "1",
+                            description =
+                                    "Whether hosts may also move volumes between nodes, with SET"
+                                            + " TARGET PORT GROUPS. Hosts see the change when"
+                                            + " they rescan their devices.")
+                    @Nullable Boolean explicitAlua,
+            @Option(
+                            names = "--trash",
+                            paramLabel = "TIME",
+                            description =
+                                    "How long volumes deleted from now on can be restored, for"
+                                            + " example 12h or 7d; 0s deletes them immediately."
+                                            + " Volumes already in the trash keep their retention"
+                                            + " time.")
+                    @Nullable String trash,
+            @Option(
+                            names = "--voters",
+                            paramLabel = "1|3|5|7|auto",
+                            description =
+                                    "How many nodes vote in Raft. Three tolerate the loss of one,"
+                                            + " and five of two. 'auto' keeps three, or as many as"
+                                            + " vote already.")
+                    @Nullable String voters) {
+        if (away == null
+                && moves == null
+                && rebalance == null
+                && copyMin == null
+                && copyMax == null
+                && explicitAlua == null
+                && trash == null
+                && voters == null) {
+            throw connection.usage("name a setting to change; 'ashlar cluster show' lists them");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PATCH",
+                                "/v1/settings",
+                                new ClusterSchemas.Settings(
+                                        away == null ? null : seconds(connection, away),
+                                        moves,
+                                        rebalance,
+                                        bytes(connection, copyMin),
+                                        bytes(connection, copyMax),
+                                        explicitAlua,
+                                        trash == null ? null : seconds(connection, trash),
+                                        voters == null ? null : voters(connection, voters)));
+        connection.print(json, () -> text(Views.of(json, ClusterSchemas.Settings.class)));
+    }
+
+    private static int voters(Connection connection, String text) {
+        if (!text.matches("[1357]|auto")) {
+            throw connection.usage("--voters is 1, 3, 5, 7 or 'auto', not '" + text + "'");
+        }
+        return text.equals("auto") ? 0 : Integer.parseInt(text);
+    }
+
+    static long seconds(Connection connection, String text) {
+        if (TimeSpan.isAmbiguous(text)) {
+            throw connection.usage(
+                    "'" + text + "' could mean minutes or months; write for example 1min or 30d");
+        }
+        return TimeSpan.seconds(text)
+                .orElseThrow(() ->
+                        connection.usage(
+                                "'"
+                                        + text
+                                        + "' is not a time; write for example 90s, 10min, 2h or 1d"));
+    }
+
+    static @Nullable Long bytes(Connection connection, @Nullable String text) {
+        try {
+            return text == null ? null : ByteSize.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw connection.usage(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String text(ClusterSchemas.Settings settings) {
+        return "away            "
+                + (settings.awaySeconds() == null ? "?" : TimeSpan.format(settings.awaySeconds()))
+                + " until the copies of a silent node are made anew elsewhere\n"
+                + "moves-per-node  "
+                + settings.movesPerNode()
+                + " groups at a time\n"
+                + "rebalance       "
+                + (Boolean.TRUE.equals(settings.rebalance())
+                        ? "by itself\n"
+                        : "by 'ashlar rebalance' only\n")
+                + "copy-rate-min   "
+                + rate(settings.copyBytesPerSecondMin())
+                + "copy-rate-max   "
+                + rate(settings.copyBytesPerSecondMax())
+                + "explicit-alua   "
+                + (Boolean.TRUE.equals(settings.explicitAlua())
+                        ? "hosts may move volumes, too\n"
+                        : "off: the cluster moves volumes, hosts do not\n")
+                + "trash           "
+                + (settings.trashSeconds() == null || settings.trashSeconds() == 0
+                        ? "none: deleted volumes are gone at once\n"
+                        : TimeSpan.format(settings.trashSeconds())
+                                + " in which deleted volumes can be restored\n")
+                + "voters          "
+                + (settings.voters() == null || settings.voters() == 0
+                        ? "auto: three, or as many as vote already\n"
+                        : settings.voters() + " nodes vote in Raft\n");
+    }
+
+    private static String rate(@Nullable Long bytes) {
+        return (bytes == null ? "?" : ByteSize.format(bytes)) + " per second and node\n";
+    }
+}

@@ -1,0 +1,113 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.HealthSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.HealthText;
+import io.ashlar.security.CredentialException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar health}. Its exit codes are those of a Nagios plugin. */
+@Command(
+        name = "health",
+        description = {
+            "Show what is wrong, what it affects, and what to do.",
+            "Exit codes: 0 OK, 1 warning, 2 critical, 3 unknown. Muted and informational conditions"
+                    + " count as OK."
+        },
+        exitCodeOnInvalidInput = HealthCommand.EXIT_UNKNOWN)
+public final class HealthCommand implements Callable<Integer> {
+    static final int EXIT_UNKNOWN = CliException.EXIT_UNREACHABLE;
+
+    private static final String SUBJECT_HELP =
+            "Only for this subject, for example node/2; default: all subjects.";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Connection connection;
+
+    @Override
+    public Integer call() {
+        JsonNode json;
+        try {
+            json = connection.client().get("/v1/health");
+            connection.print(
+                    json, () -> HealthText.of(Views.of(json, HealthSchemas.HealthReport.class)));
+        } catch (CliException | CredentialException e) {
+            throw CliException.unreachable(String.valueOf(e.getMessage()));
+        }
+        return switch (json.path("status").asString("")) {
+            case "OK" -> 0;
+            case "WARNING" -> 1;
+            case "CRITICAL" -> 2;
+            default -> EXIT_UNKNOWN;
+        };
+    }
+
+    @Command(
+            name = "mute",
+            description = {
+                "Mute a condition for a time.",
+                "It stays listed, but no longer counts for the status, the exit code or alerts."
+            })
+    void mute(
+            @Mixin Connection target,
+            @Parameters(paramLabel = "CODE", description = "For example NODE_DOWN.") String code,
+            @Option(names = "--subject", paramLabel = "SUBJECT", description = SUBJECT_HELP)
+                    @Nullable String subject,
+            @Option(
+                            names = "--for",
+                            paramLabel = "TIME",
+                            required = true,
+                            description = "How long, for example 2h or 7d; at most 365d.")
+                    String time) {
+        refuseOptionsBeforeVerb(target);
+        var request = new HealthSchemas.SetMute(subject, ClusterCommand.seconds(target, time));
+        JsonNode json = target.client().change("PUT", mutePath(code), request);
+        target.print(json, () -> HealthText.mute(Views.of(json, HealthSchemas.Mute.class)));
+    }
+
+    @Command(name = "unmute", description = "End a mute early.")
+    void unmute(
+            @Mixin Connection target,
+            @Parameters(paramLabel = "CODE", description = "For example NODE_DOWN.") String code,
+            @Option(
+                            names = "--subject",
+                            paramLabel = "SUBJECT",
+                            description = "The subject that the mute names, if it names one.")
+                    @Nullable String subject) {
+        refuseOptionsBeforeVerb(target);
+        String query = subject == null ? "" : "?subject=" + ApiClient.segment(subject);
+        JsonNode json = target.client().change("DELETE", mutePath(code) + query, null);
+        target.print(json, () -> code + " is unmuted\n");
+    }
+
+    private static String mutePath(String code) {
+        return "/v1/health/mutes/" + ApiClient.segment(code);
+    }
+
+    /**
+     * An {@code --api} before the verb would be ignored, and the change would go to another
+     * cluster.
+     */
+    private void refuseOptionsBeforeVerb(Connection target) {
+        var misplaced = spec.commandLine().getParseResult().matchedOptions();
+        if (!misplaced.isEmpty()) {
+            throw target.usage("write " + misplaced.getFirst().longestName() + " after the verb");
+        }
+    }
+}

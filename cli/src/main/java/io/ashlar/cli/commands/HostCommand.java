@@ -1,0 +1,342 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.SecretFile;
+import io.ashlar.cli.text.StatusText;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.Nonces;
+import io.ashlar.common.NvmeKey;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code ashlar host}. */
+@Command(
+        name = "host",
+        description = "Create, list, show and delete hosts, and set their secrets and keys.")
+public final class HostCommand {
+    private static final String PATH = "/v1/hosts/";
+
+    /** The option of the commands that set or remove secrets. */
+    static final class Force {
+        @Option(
+                names = "--force",
+                description =
+                        "Go on even if the host is left with secrets for only one of iSCSI and NVMe, so that it cannot use the other.")
+        private boolean isForced;
+
+        String query() {
+            return isForced ? "?force=true" : "";
+        }
+    }
+
+    /** The options that supply an NVMe key. */
+    static final class KeySource {
+        @Option(
+                names = "--key-file",
+                paramLabel = "FILE",
+                description = "File with the host's key, or '-' for standard input.")
+        private @Nullable String file;
+
+        @Option(names = "--generate", description = "Generate a key and print it, this once.")
+        private boolean generates;
+
+        @Option(names = "--none", description = "Remove the key.")
+        private boolean removes;
+
+        /** The key in its text form; null to remove it. */
+        @Nullable String key(Connection connection, NvmeKey.Kind kind) {
+            if ((file != null ? 1 : 0) + (generates ? 1 : 0) + (removes ? 1 : 0) != 1) {
+                throw connection.usage("give one of --key-file FILE, --generate and --none");
+            }
+            return key(kind, file, generates);
+        }
+
+        static @Nullable String key(NvmeKey.Kind kind, @Nullable String file, boolean generates) {
+            if (file != null) {
+                return SecretFile.read(file, kind).reveal();
+            }
+            return generates ? NvmeKey.generate(kind, Nonces.system()).reveal() : null;
+        }
+    }
+
+    @Command(name = "create", description = "Create a host.")
+    void create(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+        JsonNode json =
+                connection.client().change("POST", "/v1/hosts", new HostSchemas.CreateHost(host));
+        if (!host.strip().matches("(?i)([in]qn|eui|naa)\\..*")) {
+            connection.warn(
+                    "'"
+                            + host
+                            + "' is not an IQN, EUI, NAA or NQN; the host must log in with exactly this name");
+        }
+        connection.print(json, () -> "host " + host + " created\n");
+    }
+
+    @Command(name = "list", description = "List the hosts and their mappings.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/hosts");
+        connection.print(
+                json, () -> StatusText.hosts(List.of(Views.of(json, HostSchemas.Host[].class))));
+    }
+
+    @Command(name = "show", description = "Show one host and its mappings.")
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+        JsonNode json = connection.client().get(PATH + ApiClient.segment(host));
+        connection.print(json, () -> StatusText.host(Views.of(json, HostSchemas.Host.class)));
+    }
+
+    @Command(
+            name = "paths",
+            description = "List the iSCSI sessions and NVMe controllers that hosts have now.")
+    void paths(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/paths");
+        HostSchemas.HostPaths all = Views.of(json, HostSchemas.HostPaths.class);
+        all.silent()
+                .forEach(node ->
+                        connection.warn(
+                                "node " + node + " does not respond; its paths are missing"));
+        Table table = new Table("HOST", "NODE", "PROTOCOL", "INITIATOR PORT");
+        all.paths()
+                .forEach(path ->
+                        table.row(path.host(), path.node(), path.protocol(), path.initiatorPort()));
+        connection.print(json, table::render);
+    }
+
+    @Command(
+            name = "chap",
+            description = {
+                "Require a host to authenticate with CHAP at each login, or turn that off.",
+                "The host's user name is its initiator name, and the target's is the target name."
+                        + " A secret is 12 to 128 printable ASCII characters without spaces"
+                        + " (Windows accepts 12 to 16); the two must differ. Established sessions"
+                        + " are not affected. Use '-' as the file to read standard input; secrets"
+                        + " are never given on the command line."
+            })
+    void chap(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Option(
+                            names = "--secret-file",
+                            paramLabel = "FILE",
+                            description = "File with the secret that authenticates the host.")
+                    @Nullable String secretFile,
+            @Option(
+                            names = "--mutual-secret-file",
+                            paramLabel = "FILE",
+                            description =
+                                    "File with the secret that authenticates the target, if the"
+                                            + " host requests mutual CHAP.")
+                    @Nullable String mutualSecretFile,
+            @Option(names = "--none", description = "Turn off CHAP authentication.") boolean none,
+            @Mixin Force force) {
+        if (none == (secretFile != null) || (none && mutualSecretFile != null)) {
+            throw connection.usage("give --secret-file FILE, or --none");
+        }
+        if ("-".equals(secretFile) && "-".equals(mutualSecretFile)) {
+            throw connection.usage("standard input can hold one secret only; use a file");
+        }
+        String path = PATH + ApiClient.segment(host) + "/chap" + force.query();
+        JsonNode json =
+                secretFile == null
+                        ? connection.client().change("DELETE", path, null)
+                        : connection
+                                .client()
+                                .change(
+                                        "PUT",
+                                        path,
+                                        new HostSchemas.HostChap(
+                                                SecretFile.read(secretFile),
+                                                mutualSecretFile == null
+                                                        ? null
+                                                        : SecretFile.read(mutualSecretFile)));
+        warnOfLockout(connection, json);
+        connection.print(
+                json,
+                () ->
+                        "host "
+                                + host
+                                + (none
+                                        ? " logs in without a secret\n"
+                                        : " must log in by CHAP\n"));
+    }
+
+    @Command(
+            name = "dhchap",
+            description = {
+                "Require a host to authenticate over NVMe with DH-HMAC-CHAP, or turn that off.",
+                "Keys have the DHHC-1 format of 'nvme gen-dhchap-key' and apply to all NQNs of the"
+                        + " host. They cannot be read back. Established connections are not affected."
+            })
+    void dhchap(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Mixin KeySource source,
+            @Option(
+                            names = "--controller-key-file",
+                            paramLabel = "FILE",
+                            description =
+                                    "With --key-file: file with the key that authenticates the controller, if the host requests it.")
+                    @Nullable String controllerFile,
+            @Option(
+                            names = "--mutual",
+                            description = "With --generate: generate a controller key too.")
+                    boolean mutual,
+            @Mixin Force force) {
+        if ((controllerFile != null && source.file == null) || (mutual && !source.generates)) {
+            throw connection.usage(
+                    "--controller-key-file needs --key-file, and --mutual needs --generate");
+        }
+        if ("-".equals(source.file) && "-".equals(controllerFile)) {
+            throw connection.usage("standard input can hold one key only; use a file");
+        }
+        String key = source.key(connection, NvmeKey.Kind.DHCHAP);
+        String controllerKey = KeySource.key(NvmeKey.Kind.DHCHAP, controllerFile, mutual);
+        JsonNode json =
+                changeKey(
+                        connection,
+                        host,
+                        "/dhchap" + force.query(),
+                        key == null ? null : new HostSchemas.HostDhchap(key, controllerKey));
+        String text =
+                "host "
+                        + host
+                        + (key == null
+                                ? " has no DH-HMAC-CHAP key\n"
+                                : " must authenticate with DH-HMAC-CHAP\n");
+        printKeys(
+                connection,
+                json,
+                text,
+                source.generates ? key : null,
+                mutual ? controllerKey : null);
+    }
+
+    @Command(
+            name = "tls",
+            description = {
+                "Require a host to connect over NVMe with TLS 1.3, or turn that off.",
+                "The pre-shared key has the NVMeTLSkey-1 format of 'nvme gen-tls-key' and applies to"
+                        + " all NQNs of the host. It cannot be read back. Established connections are not affected."
+            })
+    void tls(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Mixin KeySource source,
+            @Mixin Force force) {
+        String key = source.key(connection, NvmeKey.Kind.TLS);
+        JsonNode json =
+                changeKey(
+                        connection,
+                        host,
+                        "/tls" + force.query(),
+                        key == null ? null : new HostSchemas.HostTls(key));
+        String text =
+                "host " + host + (key == null ? " has no TLS key\n" : " must connect with TLS\n");
+        printKeys(connection, json, text, source.generates ? key : null, null);
+    }
+
+    /** Sets a key, or removes it if there is no body. */
+    private static JsonNode changeKey(
+            Connection connection, String host, String route, @Nullable Object body) {
+        String path = PATH + ApiClient.segment(host) + route;
+        JsonNode json = connection.client().change(body == null ? "DELETE" : "PUT", path, body);
+        warnOfLockout(connection, json);
+        return json;
+    }
+
+    /** Prints the result with the keys that were generated here. */
+    private static void printKeys(
+            Connection connection,
+            JsonNode host,
+            String result,
+            @Nullable String key,
+            @Nullable String controllerKey) {
+        ObjectNode json = (ObjectNode) host;
+        StringBuilder text = new StringBuilder(result);
+        if (key != null) {
+            json.put("key", key);
+            text.append("key             ").append(key).append('\n');
+        }
+        if (controllerKey != null) {
+            json.put("controllerKey", controllerKey);
+            text.append("controller key  ").append(controllerKey).append('\n');
+        }
+        connection.print(json, text::toString);
+    }
+
+    @Command(
+            name = "nqn",
+            description = {
+                "Add or remove an NQN with which a host connects over NVMe.",
+                "With this NQN the host sees the volumes that are mapped to it. Linux keeps it in"
+                        + " /etc/nvme/hostnqn."
+            })
+    void nqn(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
+            @Parameters(paramLabel = "NQN", description = "Its NVMe qualified name.") String nqn,
+            @Option(names = "--remove", description = "Remove the NQN.") boolean remove) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                remove ? "DELETE" : "PUT",
+                                PATH + ApiClient.segment(host) + "/nqns/" + ApiClient.segment(nqn),
+                                null);
+        warnOfLockout(connection, json);
+        connection.print(
+                json,
+                () -> "host " + host + " is " + (remove ? "not " : "") + nqn + " with NVMe\n");
+    }
+
+    /** Warns if a host has secrets for only one protocol, which locks it out of the other. */
+    private static void warnOfLockout(Connection connection, JsonNode host) {
+        String name = host.path("name").asString("");
+        boolean isNqn = name.startsWith("nqn.");
+        boolean hasChap = !host.path("chap").asString("NONE").equals("NONE");
+        boolean hasNvmeKey =
+                !host.path("dhchap").asString("NONE").equals("NONE")
+                        || host.path("tls").asBoolean(false);
+        if (hasChap && !hasNvmeKey && (isNqn || !host.path("nqns").isEmpty())) {
+            connection.warn(
+                    "host "
+                            + name
+                            + " has a CHAP secret and no NVMe key, so it loses its NVMe disks at its next"
+                            + " reconnect; set a key with 'ashlar host dhchap' or 'ashlar host tls'");
+        } else if (hasNvmeKey && !hasChap && !isNqn) {
+            connection.warn(
+                    "host "
+                            + name
+                            + " has an NVMe key and no CHAP secret, so it cannot log in over iSCSI;"
+                            + " if it needs to, set a secret with 'ashlar host chap'");
+        }
+    }
+
+    @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete host " + host + " and its secrets", false),
+                "DELETE",
+                PATH + ApiClient.segment(host),
+                null,
+                _ -> "host " + host + " deleted\n");
+    }
+}

@@ -1,0 +1,163 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.Table;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar job}. */
+@Command(name = "job", description = "List, show, pause, resume and cancel long-running jobs.")
+public final class JobCommand {
+    @Command(name = "list", description = "List open jobs and, with --all, recently ended ones.")
+    void list(
+            @Mixin Connection connection,
+            @Option(names = "--all", description = "Include jobs that have ended.") boolean all) {
+        JsonNode json = connection.client().get("/v1/jobs");
+        connection.print(
+                json, () -> list(List.of(Views.of(json, ClusterSchemas.Job[].class)), all));
+    }
+
+    private static String list(List<ClusterSchemas.Job> jobs, boolean all) {
+        List<ClusterSchemas.Job> shown =
+                jobs.stream().filter(job -> all || job.ended() == null).toList();
+        int ended = jobs.size() - shown.size();
+        return (shown.isEmpty() ? "no job is open\n" : table(shown))
+                + (ended == 0 ? "" : ended + " ended lately; 'ashlar job list --all' shows them\n");
+    }
+
+    @Command(name = "show", description = "Show one job.")
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
+        JsonNode json = connection.client().get("/v1/jobs/" + job);
+        connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
+    }
+
+    @Command(name = "pause", description = "Pause a job; copies in progress complete.")
+    void pause(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
+        change(connection, job, "pause");
+    }
+
+    @Command(name = "resume", description = "Resume a paused job.")
+    void resume(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
+        change(connection, job, "resume");
+    }
+
+    @Command(
+            name = "cancel",
+            description = {
+                "Cancel a job. Completed work is not undone; cancelling a drain makes its node"
+                        + " active again."
+            })
+    void cancel(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "JOB", description = "Its id.") long job) {
+        change(connection, job, "cancel");
+    }
+
+    private static void change(Connection connection, long job, String change) {
+        JsonNode json = connection.client().change("POST", "/v1/jobs/" + job + "/" + change, null);
+        connection.print(json, () -> one(Views.of(json, ClusterSchemas.Job.class)));
+    }
+
+    /** Starts a job, and prints it. */
+    public static void start(Connection connection, ClusterSchemas.StartJob request) {
+        JsonNode json = connection.client().change("POST", "/v1/jobs", request);
+        connection.print(
+                json,
+                () -> {
+                    ClusterSchemas.Job job = Views.of(json, ClusterSchemas.Job.class);
+                    return "job "
+                            + job.id()
+                            + " started: "
+                            + what(job)
+                            + "; 'ashlar job show "
+                            + job.id()
+                            + "' tells how far it is\n";
+                });
+    }
+
+    private static String what(ClusterSchemas.Job job) {
+        String kind = job.kind().toLowerCase(Locale.ROOT);
+        if (job.node() != null) {
+            return kind + " of node " + job.node();
+        }
+        if (job.pool() != null) {
+            return "move of volume " + job.volume() + " to pool " + job.pool();
+        }
+        if (job.deep() == null) {
+            return job.volume() == null ? kind : kind + " of volume " + job.volume();
+        }
+        return (job.deep() ? "deep " : "light ")
+                + kind
+                + " of "
+                + (job.volume() == null ? "all volumes" : "volume " + job.volume());
+    }
+
+    /** One line about a job, for the cluster's status. */
+    public static String line(ClusterSchemas.Job job) {
+        return job.id()
+                + ": "
+                + what(job)
+                + ", "
+                + job.state().toLowerCase(Locale.ROOT)
+                + ", "
+                + progress(job)
+                + (job.note() == null ? "" : "; " + job.note())
+                + "\n";
+    }
+
+    private static String progress(ClusterSchemas.Job job) {
+        return job.done() + " of " + job.total() + " " + job.unit();
+    }
+
+    private static String or(@Nullable String text, String other) {
+        return Objects.requireNonNullElse(text, other);
+    }
+
+    static String table(List<ClusterSchemas.Job> jobs) {
+        Table table = new Table("JOB", "WHAT", "STATE", "PROGRESS", "STARTED", "ENDED", "NOTE");
+        for (ClusterSchemas.Job job : jobs) {
+            table.row(
+                    job.id(),
+                    what(job),
+                    job.state().toLowerCase(Locale.ROOT),
+                    progress(job),
+                    job.started(),
+                    or(job.ended(), "-"),
+                    or(job.note(), ""));
+        }
+        return table.render();
+    }
+
+    private static String one(ClusterSchemas.Job job) {
+        StringBuilder text = new StringBuilder();
+        text.append("job       ").append(job.id()).append('\n');
+        text.append("what      ").append(what(job)).append('\n');
+        text.append("state     ").append(job.state().toLowerCase(Locale.ROOT)).append('\n');
+        text.append("progress  ").append(progress(job)).append('\n');
+        text.append("started   ").append(job.started()).append(", ").append(job.startedBy());
+        text.append('\n');
+        if (job.ended() != null) {
+            text.append("ended     ").append(job.ended()).append(", ");
+            text.append(or(job.endedBy(), "unknown")).append('\n');
+        }
+        if (job.note() != null) {
+            text.append("note      ").append(job.note()).append('\n');
+        }
+        return text.toString();
+    }
+}

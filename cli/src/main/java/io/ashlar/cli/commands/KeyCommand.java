@@ -1,0 +1,120 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.setup.FileOwners;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.Reason;
+import io.ashlar.common.crypt.KeyFile;
+import io.ashlar.common.crypt.KeyFileException;
+import io.ashlar.common.crypt.KeyId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar key}. */
+@Command(
+        name = "key",
+        description = "Create, list and rotate the cluster keys, on which all encryption depends.")
+public final class KeyCommand {
+    private static final String PATH = "/v1/keys";
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a file with a cluster key, or add a newer key to it.",
+                "Copy the file to every node, readable only by the node's user, and set it as"
+                        + " 'keyFile' in the node's configuration. Keep a backup in a safe place:"
+                        + " without the keys, encrypted data is lost. After adding a key, see"
+                        + " 'ashlar key rotate'."
+            })
+    void create(
+            @Parameters(
+                            paramLabel = "FILE",
+                            arity = "0..1",
+                            defaultValue = "cluster.keys",
+                            description = "The file; default: ${DEFAULT-VALUE}.")
+                    Path file) {
+        boolean isNew = !Files.exists(file);
+        try {
+            KeyId id = KeyFile.add(file);
+            if (isNew) {
+                FileOwners.giveKeyFileToItsNode(file);
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            out.printf("%s %s key %s%n", file, isNew ? "made, with" : "has the newer", id);
+            out.flush();
+        } catch (KeyFileException e) {
+            throw CliException.failed(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "%s was made, but cannot be given to the node's user (%s); 'chown' it"
+                            .formatted(file, Reason.of(e)));
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = {
+                "List the cluster keys, newest last, with the nodes that have them and what they"
+                        + " encrypt.",
+                "An old key that encrypts nothing can be removed from the key files."
+            })
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(json, () -> keys(List.of(Views.of(json, ClusterSchemas.Key[].class))));
+    }
+
+    private static String keys(List<ClusterSchemas.Key> keys) {
+        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS");
+        for (ClusterSchemas.Key key : keys) {
+            table.row(
+                    key.id(),
+                    key.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
+                    key.volumes(),
+                    key.hosts());
+        }
+        return table.render();
+    }
+
+    @Command(
+            name = "rotate",
+            description = {
+                "Re-encrypt volume keys and secrets with the newest cluster key.",
+                "Refused while a node lacks the newest key. No data is rewritten: volumes keep"
+                        + " their own keys, and only those keys are re-encrypted.",
+                "Anyone with an old key file and an old copy of a node's disk still has the"
+                        + " volume keys. If that is a risk, copy the data to new volumes, and"
+                        + " delete the old ones."
+            })
+    void rotate(@Mixin Connection connection) {
+        JsonNode json = connection.client().change("POST", PATH + "/rotate", null);
+        connection.print(
+                json,
+                () -> {
+                    var done = Views.of(json, ClusterSchemas.KeysRotated.class);
+                    return "everything is encrypted with key "
+                            + done.key()
+                            + "; re-encrypted "
+                            + done.volumes()
+                            + " volumes' keys and "
+                            + done.hosts()
+                            + " hosts' secrets\n";
+                });
+    }
+}

@@ -1,0 +1,260 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.setup.EnrollCommand;
+import io.ashlar.cli.setup.JoinCommand;
+import io.ashlar.cli.setup.RejoinCommand;
+import io.ashlar.cli.setup.RunCommand;
+import io.ashlar.cli.text.StatusText;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar node}. */
+@Command(
+        name = "node",
+        description = "Set up, run, list, drain, replace and remove nodes.",
+        subcommands = {
+            JoinCommand.class,
+            RejoinCommand.class,
+            EnrollCommand.class,
+            RunCommand.class
+        })
+public final class NodeCommand {
+    @Command(
+            name = "token",
+            description = {
+                "Print a token with which one node can join or enroll.",
+                "Only the node that issues it accepts it, until it expires or that node restarts."
+                        + " Whoever uses it gains full control of the cluster."
+            })
+    void token(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--expires",
+                            paramLabel = "TIME",
+                            description = "Its lifetime, up to 7d; default: 1h.")
+                    @Nullable String expires) {
+        var wanted = new AccessSchemas.CreateJoinToken(TokenCommand.seconds(connection, expires));
+        JsonNode json = connection.client().change("POST", TokenCommand.JOIN_PATH, wanted);
+        connection.print(json, () -> json.path("secret").asString() + "\n");
+    }
+
+    @Command(name = "list", description = "List the nodes.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/nodes");
+        connection.print(
+                json, () -> StatusText.nodes(List.of(Views.of(json, NodeSchemas.Node[].class))));
+    }
+
+    @Command(name = "show", description = "Show one node.")
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        JsonNode json = connection.client().get("/v1/nodes/" + node);
+        connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
+    }
+
+    @Command(
+            name = "ok-to-stop",
+            description = {
+                "Check whether nodes can be stopped together now, without losing the Raft majority"
+                        + " or the availability of a placement group.",
+                "The exit code is 0 if they can. Otherwise it is 1, and the reasons are printed."
+            })
+    int okToStop(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", arity = "1..*", description = "Their ids.")
+                    List<Integer> nodes) {
+        String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(","));
+        JsonNode json = connection.client().get("/v1/ok-to-stop?nodes=" + ids);
+        connection.print(json, () -> verdict(Views.of(json, NodeSchemas.StopCheck.class)));
+        return json.path("ok").asBoolean(false) ? CliException.EXIT_OK : CliException.EXIT_FAILED;
+    }
+
+    private static String verdict(NodeSchemas.StopCheck check) {
+        StringBuilder text =
+                new StringBuilder(check.nodes().size() == 1 ? "node " : "nodes ")
+                        .append(
+                                check.nodes().stream()
+                                        .map(String::valueOf)
+                                        .collect(Collectors.joining(", ")))
+                        .append(check.ok() ? " can be stopped\n" : " must not be stopped now:\n");
+        for (NodeSchemas.StopObstacle reason : check.reasons()) {
+            text.append("  %s; %s\n".formatted(reason.message(), reason.remedy()));
+        }
+        return text.toString();
+    }
+
+    @Command(name = "cordon", description = "Place nothing new on a node; its existing data stays.")
+    void cordon(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        setState(connection, node, "CORDONED", "is cordoned: it gets nothing new");
+    }
+
+    @Command(
+            name = "drain",
+            description = {
+                "Move everything off a node: replicas, primaries, volumes and its vote.",
+                "The drain runs as a background job; see 'ashlar job list'.",
+                "Cancelling it, or 'ashlar node uncordon', makes the node active again."
+            })
+    void drain(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        setState(connection, node, "DRAINING", "drains; 'ashlar job list' tells how far it is");
+    }
+
+    @Command(
+            name = "uncordon",
+            description = "End a cordon or drain, so that the node gets its share of data again.")
+    void uncordon(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        setState(connection, node, "ACTIVE", "is active");
+    }
+
+    @Command(
+            name = "replace",
+            description = {
+                "Drain a node, and move its replicas (one for one) and its vote to a replacement.",
+                "This runs in the background; 'ashlar node show OLD' shows what remains."
+            })
+    void replace(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "OLD", description = "Id of the node to replace.") int node,
+            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.") int successor) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                "/v1/nodes/" + node + "/replace",
+                                new NodeSchemas.ReplaceNode(successor));
+        connection.print(
+                json,
+                () ->
+                        "node "
+                                + node
+                                + " drains, and node "
+                                + successor
+                                + " takes its place\n"
+                                + StatusText.left(Views.of(json, NodeSchemas.Node.class)));
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Set a node's weight or failure domain. As few replicas as possible then move"
+                        + " automatically.",
+                "These settings override the node's configuration and the size of its disks."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node,
+            @Option(
+                            names = "--weight",
+                            paramLabel = "W",
+                            description =
+                                    "Its share of the replicas, relative to other nodes' weights;"
+                                            + " 'auto' (the default) uses the capacity of its"
+                                            + " devices in GiB.")
+                    @Nullable String weight,
+            @Option(
+                            names = "--failure-domain",
+                            paramLabel = "D",
+                            description =
+                                    "Label of its rack or host; '' for the one in its"
+                                            + " configuration.")
+                    @Nullable String failureDomain) {
+        if (weight == null && failureDomain == null) {
+            throw connection.usage("give --weight, --failure-domain or both");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                "/v1/nodes/" + node + "/settings",
+                                new NodeSchemas.NodeSettings(
+                                        weight == null ? null : weight(connection, weight),
+                                        failureDomain));
+        connection.print(json, () -> StatusText.node(Views.of(json, NodeSchemas.Node.class)));
+    }
+
+    private static int weight(Connection connection, String text) {
+        if (text.equals("auto")) {
+            return 0;
+        }
+        try {
+            int weight = Integer.parseInt(text);
+            if (weight > 0) {
+                return weight;
+            }
+        } catch (NumberFormatException e) {
+            // reported below
+        }
+        throw connection.usage(
+                "--weight is a positive whole number or 'auto', not '"
+                        + text
+                        + "'; 'ashlar node drain' empties a node");
+    }
+
+    private static void setState(Connection connection, int node, String state, String said) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                "/v1/nodes/" + node + "/state",
+                                new NodeSchemas.NodeState(state));
+        connection.print(
+                json,
+                () ->
+                        "node "
+                                + node
+                                + " "
+                                + said
+                                + "\n"
+                                + StatusText.left(Views.of(json, NodeSchemas.Node.class)));
+    }
+
+    @Command(
+            name = "rebuild",
+            description = {
+                "Rebuild a down node's replicas on other nodes, without waiting for the",
+                "configured delay ('ashlar cluster show'). The job ends if the node returns."
+            })
+    void rebuild(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        JobCommand.start(
+                connection, new ClusterSchemas.StartJob("REBUILD", node, null, null, null));
+    }
+
+    @Command(name = "remove", description = "Remove an empty, stopped node from the cluster.")
+    void remove(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NODE", description = "Its id.") int node) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("forget node " + node, false),
+                "DELETE",
+                "/v1/nodes/" + node,
+                null,
+                _ -> "node " + node + " removed\n");
+    }
+}

@@ -1,0 +1,136 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.StatusText;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar pool}. */
+@Command(name = "pool", description = "Create, show, change and delete pools of placement groups.")
+public final class PoolCommand {
+    private static final String PATH = "/v1/pools";
+    private static final String COMPRESSION =
+            "lz4: compressible data takes less disk space, often a third less; encrypted volumes"
+                    + " do not compress. none: the default.";
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a pool, for volumes that need a different number of replicas, or"
+                        + " compression.",
+                "Its placement groups are spread over all active nodes. The numbers of groups and"
+                        + " replicas cannot be changed later."
+            })
+    void create(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
+            @Option(
+                            names = "--replicas",
+                            paramLabel = "N",
+                            description = "Number of replicas; default 3.")
+                    @Nullable Integer replicas,
+            @Option(
+                            names = "--in-sync-min",
+                            paramLabel = "N",
+                            description =
+                                    "Minimum number of in-sync replicas to accept writes;"
+                                            + " default: one less than --replicas, and at least"
+                                            + " 1.")
+                    @Nullable Integer inSyncMin,
+            @Option(
+                            names = "--groups",
+                            paramLabel = "N",
+                            description = "Placement groups, a power of two; default 64.")
+                    @Nullable Integer groups,
+            @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
+                    @Nullable String compression) {
+        var request = new VolumeSchemas.CreatePool(name, groups, replicas, inSyncMin, compression);
+        JsonNode made = connection.client().change("POST", PATH, request);
+        connection.print(made, () -> "pool " + name + " created\n");
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Set a pool's compression for future writes. Existing data is not rewritten, and"
+                        + " stays readable."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The pool.") String name,
+            @Option(
+                            names = "--compression",
+                            paramLabel = "lz4|none",
+                            required = true,
+                            description = COMPRESSION)
+                    String compression) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + "/" + ApiClient.segment(name) + "/settings",
+                                new VolumeSchemas.PoolSettings(compression));
+        connection.print(
+                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class))));
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a pool that has no volumes, including those in the trash.",
+                "'ashlar volume move-pool' moves volumes to another pool. The last pool cannot be"
+                        + " deleted."
+            })
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The pool.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete pool " + name, true),
+                "DELETE",
+                PATH + "/" + ApiClient.segment(name),
+                null,
+                _ -> "pool " + name + " deleted\n");
+    }
+
+    @Command(
+            name = "qos",
+            description = {
+                "Set QoS limits that all volumes of a pool share.",
+                "They replace the previous limits immediately. A volume may also have its own"
+                        + " limits."
+            })
+    void qos(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The pool.") String name,
+            @Mixin QosOptions limits) {
+        limits.change(connection, PATH + "/" + ApiClient.segment(name), "pool " + name);
+    }
+
+    @Command(name = "list", description = "List the pools.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(
+                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool[].class))));
+    }
+
+    @Command(name = "show", description = "Show one pool.")
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name) {
+        JsonNode json = connection.client().get(PATH + "/" + ApiClient.segment(name));
+        connection.print(
+                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class))));
+    }
+}

@@ -1,0 +1,83 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.common.ByteSize;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** The QoS options of a volume or pool, and the request that applies them. */
+public final class QosOptions {
+    @Option(names = "--iops", paramLabel = "N", description = "Commands per second, at least 10.")
+    private @Nullable Long iops;
+
+    @Option(
+            names = "--bandwidth",
+            paramLabel = "SIZE",
+            description = "Bytes per second, at least 1MiB, for example 100MiB.")
+    private @Nullable String bandwidth;
+
+    @Option(
+            names = "--burst",
+            paramLabel = "TIME",
+            description =
+                    "How long unused quota accumulates for a burst, for example 10s; up to 1h.")
+    private @Nullable String burst;
+
+    @Option(names = "--none", description = "Remove all limits.")
+    private boolean isNone;
+
+    /**
+     * @param path the API path of the volume or pool
+     * @param name for messages
+     */
+    void change(Connection connection, String path, String name) {
+        boolean isLimit = iops != null || bandwidth != null;
+        if (isNone ? isLimit || burst != null : !isLimit) {
+            throw connection.usage("give --iops, --bandwidth or both, or --none alone");
+        }
+        if (iops != null && iops <= 0) {
+            throw connection.usage(
+                    "--iops " + iops + " would block all I/O; --none removes the limits");
+        }
+        if (isNone) {
+            JsonNode json = connection.client().change("DELETE", path + "/qos", null);
+            connection.print(json, () -> name + " has no limits\n");
+            return;
+        }
+        VolumeSchemas.Qos wanted =
+                new VolumeSchemas.Qos(
+                        iops,
+                        ClusterCommand.bytes(connection, bandwidth),
+                        burst == null ? null : ClusterCommand.seconds(connection, burst));
+        JsonNode json = connection.client().change("PUT", path + "/qos", wanted);
+        connection.print(
+                json,
+                () ->
+                        name
+                                + " is limited to "
+                                + text(Views.of(json, VolumeSchemas.Qos.class))
+                                + "\n");
+    }
+
+    public static String text(VolumeSchemas.@Nullable Qos limits) {
+        if (limits == null) {
+            return "none";
+        }
+        List<String> parts = new ArrayList<>();
+        if (limits.iops() != null) {
+            parts.add(limits.iops() + " commands/s");
+        }
+        if (limits.bytesPerSecond() != null) {
+            parts.add(ByteSize.format(limits.bytesPerSecond()) + "/s");
+        }
+        if (limits.burstSeconds() != null) {
+            parts.add("bursts of " + limits.burstSeconds() + " s");
+        }
+        return String.join(", ", parts);
+    }
+}

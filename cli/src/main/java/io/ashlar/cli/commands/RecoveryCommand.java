@@ -1,0 +1,130 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.RecoverySchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.setup.RecoveryStartCommand;
+import io.ashlar.cli.setup.SurveyCommand;
+import io.ashlar.common.DurableFile;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code ashlar recovery}. */
+@Command(
+        name = "recovery",
+        description = "Back up the control state, and recover from a lost majority of the voters.",
+        subcommands = {SurveyCommand.class, RecoveryStartCommand.class})
+public final class RecoveryCommand {
+    private static final String PATH = "/v1/recovery";
+
+    @Command(
+            name = "backup",
+            description = {
+                "Export the control state: volumes, snapshots, hosts and placement, but no data.",
+                "Nodes also keep backups on every data disk. The file has the hosts' secrets, encrypted if there is a cluster key, so only its owner can read it."
+            })
+    void backup(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "FILE", description = "The file to write.") Path file) {
+        JsonNode json = connection.client().get(PATH + "/backup");
+        var backup = Views.of(json, RecoverySchemas.Backup.class);
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw CliException.failed(file + " is not a regular file; name another");
+        }
+        try {
+            DurableFile.write(
+                    file, Base64.getDecoder().decode(backup.contents()), DurableFile.PRIVATE);
+        } catch (IOException e) {
+            throw CliException.failed(
+                    file + " cannot be written (" + Reason.of(e) + "); name another file");
+        }
+        if (!backup.current()) {
+            connection.warn("the node has no contact with a leader, so this state may be old");
+        }
+        connection.print(
+                ((ObjectNode) json).put("contents", ""), // the secrets belong in the file only
+                () -> "wrote " + file + ": the control state at index " + backup.index() + "\n");
+    }
+
+    @Command(name = "show", description = "Show the last recovery, and the volumes that it holds.")
+    void show(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(json, () -> text(json));
+    }
+
+    @Command(
+            name = "release",
+            description = {
+                "Let hosts use volumes that a recovery holds.",
+                "'ashlar recovery show' says what may be wrong with each. To check one first, take a snapshot of it, and export or clone that."
+            })
+    void release(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "VOLUME", arity = "0..*", description = "The volumes' names.")
+                    @Nullable List<String> volumes,
+            @Option(names = "--all", description = "Release all held volumes.") boolean all) {
+        if (all == (volumes != null)) {
+            throw connection.usage("name the volumes, or give --all");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                PATH + "/release",
+                                new RecoverySchemas.ReleaseVolumes(volumes, all));
+        connection.print(json, () -> text(json));
+    }
+
+    @Command(
+            name = "finish",
+            description = {
+                "End a recovery, once no volume is held.",
+                "Until then no space is freed, the trash is kept, and snapshot schedules pause. Afterwards, chunks that belong to no volume or snapshot are deleted."
+            })
+    void finish(@Mixin Connection connection, @Mixin Confirmation confirmation) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete all chunks that belong to no volume or snapshot", true),
+                "POST",
+                PATH + "/finish",
+                null,
+                RecoveryCommand::text);
+    }
+
+    private static String text(JsonNode json) {
+        var status = Views.of(json, RecoverySchemas.RecoveryStatus.class);
+        if (status.recovered() == null) {
+            return "the cluster has never been recovered\n";
+        }
+        StringBuilder text =
+                new StringBuilder(
+                        "recovered %s, from the state of %s\n"
+                                .formatted(status.recovered(), status.stateSaved()));
+        for (RecoverySchemas.HeldVolume held : status.held()) {
+            text.append("volume ").append(held.volume()).append(" is held:\n");
+            held.reasons()
+                    .forEach(reason -> text.append("  - ").append(reason.message()).append('\n'));
+        }
+        if (!status.open()) {
+            return text + "the recovery is finished\n";
+        }
+        return text
+                + (status.held().isEmpty()
+                        ? "no volume is held; 'ashlar recovery finish' lets the cluster free space again\n"
+                        : "'ashlar recovery release' lets hosts use a volume\n");
+    }
+}

@@ -1,0 +1,108 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoField;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar volume rewind}. */
+@Command(
+        name = "rewind",
+        description = {
+            "Roll a volume back to a point in time, as closely as its snapshots allow.",
+            "Uses the newest snapshot at or before that time; 'ashlar snapshot schedule' ensures"
+                    + " that there is one. The current contents are kept in a new snapshot.",
+            "Unmount the volume first: a host that has it mounted does not expect its contents to"
+                    + " change."
+        })
+final class RewindCommand implements Callable<Integer> {
+    /** UTC unless the text has an offset. */
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder()
+                    .parseCaseInsensitive()
+                    .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+                    .optionalStart()
+                    .appendOffset("+HH:mm", "Z")
+                    .optionalEnd()
+                    .parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
+                    .toFormatter(Locale.ROOT);
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Connection connection;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Confirmation confirmation;
+
+    @Parameters(paramLabel = "NAME", description = "The volume.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String name;
+
+    @Option(
+            names = "--to",
+            paramLabel = "TIME",
+            description = "A time in UTC, for example 2026-12-17T10:00:00Z.")
+    private @Nullable String to;
+
+    @Option(names = "--by", paramLabel = "TIME", description = "How far back, for example 30min.")
+    private @Nullable String by;
+
+    @Override
+    public Integer call() {
+        Instant time = time();
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "roll volume "
+                                + name
+                                + " back to its newest snapshot up to "
+                                + time
+                                + ", even if hosts are using it",
+                        true),
+                "POST",
+                "/v1/volumes/" + ApiClient.segment(name) + "/rewind",
+                new SnapshotSchemas.Rewind(time.toString()),
+                json -> {
+                    SnapshotSchemas.Rewound done = Views.of(json, SnapshotSchemas.Rewound.class);
+                    return "volume "
+                            + name
+                            + " shows "
+                            + done.snapshot()
+                            + " of "
+                            + done.created()
+                            + " again; snapshot "
+                            + done.kept()
+                            + " keeps what it showed\n";
+                });
+        return 0;
+    }
+
+    private Instant time() {
+        if ((to == null) == (by == null)) {
+            throw connection.usage("give either --to or --by");
+        }
+        if (by != null) {
+            return Instant.now().minusSeconds(ClusterCommand.seconds(connection, by));
+        }
+        try {
+            return TIME.parse(String.valueOf(to).strip().replace(' ', 'T'), Instant::from);
+        } catch (DateTimeParseException e) {
+            throw connection.usage(
+                    "'" + to + "' is not a time; write for example 2026-12-17T10:00:00Z");
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.VolumeText;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar snapshot schedule}. */
+@Command(
+        name = "schedule",
+        description = {
+            "Take snapshots automatically, and delete old ones.",
+            "A volume can be in several schedules, for example an hourly and a daily one. Rename"
+                    + " or protect a snapshot to keep it longer."
+        })
+final class ScheduleCommand {
+    private static final String PATH = "/v1/schedules";
+
+    @Command(
+            name = "set",
+            description = {
+                "Create or change a schedule. Its snapshots are named NAME-yyyymmdd-hhmm, in UTC.",
+                "Asks for confirmation if this removes volumes from the schedule, or would keep"
+                        + " fewer snapshots than exist."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The schedule.")
+                    String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "VOLUME",
+                            split = ",",
+                            arity = "1",
+                            description =
+                                    "The volumes, separated by commas; all are captured at the"
+                                            + " same point in time.")
+                    List<String> volumes,
+            @Option(
+                            names = "--every",
+                            paramLabel = "TIME",
+                            required = true,
+                            description = "How often, for example 15min, 1h, 1d or 7d.")
+                    String every,
+            @Option(
+                            names = "--at",
+                            paramLabel = "TIME",
+                            description =
+                                    "Offset from the full hour, or from midnight UTC, for example"
+                                            + " 30min or 02:00; default: none.")
+                    @Nullable String at,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "N",
+                            required = true,
+                            description = "How many of its snapshots each volume keeps.")
+                    int keep) {
+        String path = PATH + "/" + ApiClient.segment(name);
+        SnapshotSchemas.SetSchedule wanted =
+                new SnapshotSchemas.SetSchedule(
+                        volumes,
+                        ClusterCommand.seconds(connection, every),
+                        at == null
+                                ? null
+                                : TimeSpan.secondsOfDay(at)
+                                        .orElseGet(() -> ClusterCommand.seconds(connection, at)),
+                        keep);
+        Losses losses = confirmation.showsAction() ? Losses.of(connection, name, path, wanted) : Losses.NONE;
+        if (losses.equals(Losses.NONE) && !confirmation.isDryRun()) {
+            JsonNode json = connection.client().change("PUT", path, wanted);
+            connection.print(json, () -> done(name, json));
+            return;
+        }
+        confirmation.change(
+                connection,
+                new Confirmation.Action("set schedule " + name + losses, losses.snapshots() > 0),
+                "PUT",
+                path,
+                wanted,
+                json -> done(name, json));
+    }
+
+    /**
+     * What a change of a schedule drops.
+     *
+     * @param volumes that get no more snapshots
+     * @param snapshots how many are pruned at its next run
+     */
+    private record Losses(List<String> volumes, int snapshots) {
+        static final Losses NONE = new Losses(List.of(), 0);
+
+        static Losses of(
+                Connection connection,
+                String name,
+                String path,
+                SnapshotSchemas.SetSchedule wanted) {
+            JsonNode all = connection.client().get(PATH);
+            for (SnapshotSchemas.Schedule before :
+                    Views.of(all, SnapshotSchemas.Schedule[].class)) {
+                if (before.name().equals(name)) {
+                    JsonNode tried =
+                            connection.client().change("PUT", path + "?dryRun=true", wanted);
+                    SnapshotSchemas.Schedule after =
+                            Views.of(tried, SnapshotSchemas.Schedule.class);
+                    List<String> left = new ArrayList<>(before.volumes());
+                    left.removeAll(after.volumes());
+                    return new Losses(left, Math.max(0, surplus(after) - surplus(before)));
+                }
+            }
+            return NONE;
+        }
+
+        private static int surplus(SnapshotSchemas.Schedule schedule) {
+            return schedule.surplus() == null ? 0 : schedule.surplus();
+        }
+
+        @Override
+        public String toString() {
+            return (volumes.isEmpty()
+                            ? ""
+                            : ", take no more snapshots of " + String.join(", ", volumes))
+                    + (snapshots == 0
+                            ? ""
+                            : ", and delete "
+                                    + snapshots
+                                    + " snapshots with the next one it takes");
+        }
+    }
+
+    private static String done(String name, JsonNode json) {
+        return "schedule "
+                + name
+                + " takes its next snapshot at "
+                + Views.of(json, SnapshotSchemas.Schedule.class).next()
+                + "\n";
+    }
+
+    @Command(name = "list", description = "List the schedules, and when each is next due.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(
+                json,
+                () ->
+                        VolumeText.schedules(
+                                List.of(Views.of(json, SnapshotSchemas.Schedule[].class))));
+    }
+
+    @Command(name = "delete", description = "Delete a schedule; its snapshots are kept.")
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The schedule.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete schedule " + name, false),
+                "DELETE",
+                PATH + "/" + ApiClient.segment(name),
+                null,
+                _ -> "schedule " + name + " deleted; its snapshots stay\n");
+    }
+}

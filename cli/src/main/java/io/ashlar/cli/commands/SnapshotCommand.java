@@ -1,0 +1,234 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.SnapshotName;
+import io.ashlar.cli.text.ExtentText;
+import io.ashlar.cli.text.VolumeText;
+import io.ashlar.cli.transfer.ExtentPages;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code ashlar snapshot}. */
+@Command(
+        name = "snapshot",
+        subcommands = ScheduleCommand.class,
+        description = {
+            "Take point-in-time snapshots of volumes, and roll back to them.",
+            "A snapshot uses no space until hosts overwrite its data."
+        })
+public final class SnapshotCommand {
+    private static final String PATH = "/v1/snapshots";
+    private static final String LABEL = "VOLUME@SNAPSHOT";
+
+    @Command(
+            name = "create",
+            description = {
+                "Take a snapshot of a volume, or of several at the same point in time.",
+                "Hosts keep running. The snapshot is crash-consistent, as after a power failure;"
+                        + " freeze the file systems (fsfreeze) for stronger consistency."
+            })
+    void create(
+            @Mixin Connection connection,
+            @Parameters(
+                            index = "0",
+                            paramLabel = "VOLUME",
+                            split = ",",
+                            arity = "1",
+                            description = "The volumes, separated by commas.")
+                    List<String> volumes,
+            @Parameters(index = "1", paramLabel = "NAME", description = "The snapshot's name.")
+                    String name) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change("POST", PATH, new SnapshotSchemas.CreateSnapshot(volumes, name));
+        connection.print(
+                json, () -> "snapshot " + name + " of " + String.join(", ", volumes) + " taken\n");
+    }
+
+    @Command(name = "list", description = "List the snapshots of all volumes, or of one.")
+    void list(
+            @Mixin Connection connection,
+            @Parameters(
+                            paramLabel = "VOLUME",
+                            arity = "0..1",
+                            description = "List only this volume's snapshots.")
+                    @Nullable String volume) {
+        String filter = volume == null ? "" : "?volume=" + ApiClient.segment(volume);
+        JsonNode json = connection.client().get(PATH + filter);
+        connection.print(
+                json,
+                () ->
+                        VolumeText.snapshots(
+                                List.of(Views.of(json, SnapshotSchemas.Snapshot[].class))));
+    }
+
+    @Command(
+            name = "show",
+            description = {
+                "Show one snapshot and its unique space, the most that deleting it frees.",
+                "For a large volume this takes a while, about a minute for 10 TiB, and is shown"
+                        + " only with --space."
+            })
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
+            @Option(
+                            names = "--space",
+                            description = "Compute its unique space, however long that takes.")
+                    boolean space) {
+        JsonNode json = connection.client().get(which.path());
+        if (json instanceof ObjectNode snapshot) {
+            snapshot.put("ownBytes", SpaceSum.of(connection.client(), which.path(), space));
+        }
+        connection.print(
+                json,
+                () ->
+                        VolumeText.snapshots(
+                                List.of(Views.of(json, SnapshotSchemas.Snapshot.class))));
+    }
+
+    @Command(
+            name = "diff",
+            description = {
+                "List the extents of a volume that changed between two snapshots.",
+                "No data is read: every extent that was written or discarded is listed,"
+                        + " regardless of its contents, and no change is missed."
+            })
+    void diff(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "VOLUME", description = "The volume.") String volume,
+            @Option(
+                            names = "--from",
+                            paramLabel = "SNAPSHOT",
+                            description =
+                                    "The older snapshot, or VOLUME@SNAPSHOT of a volume that was"
+                                            + " cloned. Default: none, which lists all allocated"
+                                            + " extents.")
+                    @Nullable String from,
+            @Option(
+                            names = "--to",
+                            paramLabel = "SNAPSHOT",
+                            required = true,
+                            description = "The newer snapshot.")
+                    String to) {
+        var pages =
+                new ExtentPages(
+                        new RetryingClient(connection.client()),
+                        new SnapshotName(volume, to),
+                        from,
+                        0);
+        ExtentText.print(connection, pages);
+    }
+
+    @Command(name = "rename", description = "Rename a snapshot.")
+    void rename(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
+            @Parameters(paramLabel = "NEW", description = "Its new name.") String name) {
+        change(
+                connection,
+                which,
+                new SnapshotSchemas.ChangeSnapshot(name, null),
+                "is called " + name);
+    }
+
+    @Command(name = "protect", description = "Protect a snapshot from deletion.")
+    void protect(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
+        change(connection, which, new SnapshotSchemas.ChangeSnapshot(null, true), "is protected");
+    }
+
+    @Command(name = "unprotect", description = "Allow a snapshot to be deleted again.")
+    void unprotect(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
+        change(
+                connection,
+                which,
+                new SnapshotSchemas.ChangeSnapshot(null, false),
+                "can be deleted");
+    }
+
+    private static void change(
+            Connection connection,
+            SnapshotName which,
+            SnapshotSchemas.ChangeSnapshot body,
+            String done) {
+        JsonNode json = connection.client().change("PATCH", which.path(), body);
+        connection.print(json, () -> "snapshot " + which + " " + done + "\n");
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a snapshot; its unique space is reclaimed in the background.",
+                "A snapshot that is protected, or that a clone depends on, cannot be deleted."
+            })
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete snapshot " + which + " permanently", true),
+                "DELETE",
+                which.path(),
+                null,
+                _ -> "snapshot " + which + " deleted\n");
+    }
+
+    @Command(
+            name = "rollback",
+            description = {
+                "Roll a volume back to a snapshot. Its current contents are kept in a new"
+                        + " snapshot.",
+                "Unmount the volume first: a host that has it mounted does not expect its"
+                        + " contents to change."
+            })
+    void rollback(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = LABEL, description = "The snapshot to roll back to.")
+                    SnapshotName which,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "NAME",
+                            description =
+                                    "Name of the snapshot that keeps the current contents;"
+                                            + " default: generated from the time.")
+                    @Nullable String keep) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "roll volume "
+                                + which.volume()
+                                + " back to snapshot "
+                                + which.name()
+                                + ", even if hosts are using it",
+                        true),
+                "POST",
+                which.path() + "/rollback",
+                new SnapshotSchemas.RollBack(keep),
+                json ->
+                        "volume "
+                                + which.volume()
+                                + " shows "
+                                + which.name()
+                                + " again; snapshot "
+                                + Views.of(json, SnapshotSchemas.Snapshot.class).name()
+                                + " keeps what it showed\n");
+    }
+}

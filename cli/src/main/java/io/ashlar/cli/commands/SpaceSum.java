@@ -1,0 +1,61 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.common.CliException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sums the pages of a space query. */
+final class SpaceSum {
+    /** How long to wait for a sum that the user did not request. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private SpaceSum() {}
+
+    /**
+     * The sum in bytes; null if it is optional and slow or unavailable.
+     *
+     * @param path the API path of the volume or snapshot
+     * @param insists whether to wait without a timeout
+     */
+    static @Nullable Long of(ApiClient client, String path, boolean insists) {
+        if (insists) {
+            RetryingClient retrying = new RetryingClient(client);
+            return sum(path, part -> retrying.get(part, SnapshotSchemas.SpacePart.class));
+        }
+        var sum = new CompletableFuture<Long>();
+        Thread.startVirtualThread(() -> {
+            try {
+                sum.complete(sum(path, part -> client.get(part, SnapshotSchemas.SpacePart.class)));
+            } catch (CliException e) {
+                sum.completeExceptionally(e);
+            }
+        });
+        try {
+            return sum.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+    }
+
+    private static long sum(String path, Function<String, SnapshotSchemas.SpacePart> ask) {
+        long bytes = 0;
+        Long next = 0L;
+        while (next != null) {
+            SnapshotSchemas.SpacePart part = ask.apply(path + "/space?offset=" + next);
+            bytes += part.bytes();
+            next = part.next();
+        }
+        return bytes;
+    }
+}

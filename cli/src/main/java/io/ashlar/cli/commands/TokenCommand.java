@@ -1,0 +1,188 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.AccessSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar token}. */
+@Command(name = "token", description = "Manage the API tokens and join tokens of a secure cluster.")
+public final class TokenCommand {
+    private static final String PATH = "/v1/tokens";
+    static final String JOIN_PATH = "/v1/join-tokens";
+
+    enum Role {
+        ADMIN,
+        OPERATOR,
+        VIEWER
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a token, and print its secret, which is not shown again.",
+                "A viewer reads status and metrics. An operator also manages volumes, snapshots,"
+                        + " hosts and jobs, and reads their data. An admin also manages nodes with"
+                        + " their drains and rebuilds, pools, settings, keys and tokens."
+            })
+    void create(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "For the audit log.") String name,
+            @Option(
+                            names = "--role",
+                            required = true,
+                            paramLabel = "ROLE",
+                            description = "admin, operator or viewer.")
+                    Role role,
+            @Option(
+                            names = "--expires",
+                            paramLabel = "TIME",
+                            description = "Its lifetime, such as 90d; default: unlimited.")
+                    @Nullable String expires) {
+        var wanted =
+                new AccessSchemas.CreateToken(
+                        name, role.name().toLowerCase(Locale.ROOT), seconds(connection, expires));
+        ApiClient client = connection.client();
+        JsonNode json = client.change("POST", PATH, wanted);
+        connection.print(
+                json,
+                () -> {
+                    var made = Views.of(json, AccessSchemas.NewToken.class);
+                    return """
+                    %s
+
+                    This secret is not shown again. To use it, run this and paste it:
+                      ashlar login %s --ca-fingerprint %s
+                    """
+                            .formatted(
+                                    made.secret(),
+                                    client.nodes().getFirst().getAuthority(),
+                                    made.caFingerprint());
+                });
+    }
+
+    static @Nullable Long seconds(Connection connection, @Nullable String expires) {
+        return expires == null
+                ? null
+                : TimeSpan.seconds(expires)
+                        .orElseThrow(() ->
+                                connection.usage(
+                                        "--expires '"
+                                                + expires
+                                                + "' is not a time; write 12h or 90d"));
+    }
+
+    @Command(name = "list", description = "List the tokens, without their secrets.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(
+                json,
+                () -> {
+                    Table table = new Table("NAME", "ROLE", "CREATED", "EXPIRES", "CREATED BY");
+                    for (var token : Views.of(json, AccessSchemas.Token[].class)) {
+                        String expires = token.expires() == null ? "never" : token.expires();
+                        table.row(
+                                token.name(),
+                                token.role(),
+                                token.created(),
+                                expires,
+                                Objects.requireNonNullElse(token.createdBy(), "-"));
+                    }
+                    return table.render();
+                });
+    }
+
+    @Command(
+            name = "revoke",
+            description = {
+                "Revoke a token, with immediate effect.",
+                "The API tokens and join tokens that it created are revoked too, and so on. The"
+                        + " token with which you run this is kept, so it can replace its creator."
+            })
+    void revoke(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The token's name.") String name,
+            @Option(names = "--keep-created", description = "Keep the API tokens that it created.")
+                    boolean keepsCreated) {
+        ApiClient client = connection.client();
+        List<String> created =
+                keepsCreated || !connection.isForPeople() ? List.of() : descendants(client, name);
+        String query = keepsCreated ? "?keepCreated=true" : "";
+        JsonNode json = client.change("DELETE", PATH + "/" + ApiClient.segment(name) + query, null);
+        connection.print(
+                json,
+                () ->
+                        "revoked token %s\n".formatted(name)
+                                + (created.isEmpty()
+                                        ? ""
+                                        : "revoked what it created: %s\n"
+                                                .formatted(String.join(", ", created))));
+    }
+
+    /** Asked beforehand, because the caller may be revoking its own token. */
+    private static List<String> descendants(ApiClient client, String name) {
+        String own = client.get("/v1/identity", AccessSchemas.Identity.class).token();
+        var tokens = client.get(PATH, AccessSchemas.Token[].class);
+        List<String> tree = new ArrayList<>(List.of(name));
+        for (int i = 0; i < tree.size(); i++) {
+            for (var token : tokens) {
+                if (tree.get(i).equals(token.createdBy())
+                        && !token.name().equals(own)
+                        && !tree.contains(token.name())) {
+                    tree.add(token.name());
+                }
+            }
+        }
+        return tree.subList(1, tree.size());
+    }
+
+    @Command(
+            name = "list-join",
+            description = "List the join tokens from 'ashlar node token' that can still be used.")
+    void listJoin(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(JOIN_PATH);
+        connection.print(
+                json,
+                () -> {
+                    var list = Views.of(json, AccessSchemas.JoinTokenList.class);
+                    Table table = new Table("ID", "NODE", "CREATED", "EXPIRES", "CREATED BY");
+                    for (var token : list.tokens()) {
+                        table.row(
+                                token.id(),
+                                token.node(),
+                                token.created(),
+                                token.expires(),
+                                token.createdBy());
+                    }
+                    StringBuilder text = new StringBuilder(table.render());
+                    for (int node : list.silent()) {
+                        text.append(
+                                "node %s did not list its join tokens; they end when it restarts\n"
+                                        .formatted(node));
+                    }
+                    return text.toString();
+                });
+    }
+
+    @Command(name = "revoke-join", description = "Revoke a join token, with immediate effect.")
+    void revokeJoin(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "ID", description = "From 'ashlar token list-join'.")
+                    String id) {
+        String path = JOIN_PATH + "/" + ApiClient.segment(id) + "/revoke";
+        JsonNode json = connection.client().change("POST", path, null);
+        connection.print(json, () -> "revoked join token " + id + "\n");
+    }
+}

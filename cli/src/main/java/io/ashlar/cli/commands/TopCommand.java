@@ -1,0 +1,215 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.StagesTable;
+import io.ashlar.cli.text.Table;
+import io.ashlar.cli.text.Terminal;
+import java.io.PrintWriter;
+import java.time.LocalTime;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar top}. */
+@Command(
+        name = "top",
+        description = {
+            "Show live I/O statistics of volumes: IOPS, throughput and latency.",
+            "On a terminal it refreshes until q or Ctrl-C; otherwise it prints one table per"
+                    + " interval. A narrow terminal shows fewer columns.",
+            "Latency is measured at the volume's owner; a node's figures cover the volumes that"
+                    + " it owns. 'others' are flushes, trims and reservation changes."
+        })
+public final class TopCommand implements Callable<Integer> {
+    private static final int INTERVAL_MAX = 30;
+    private static final double MIB = 1024 * 1024;
+
+    /** Moves the cursor home; the other sequences erase the rest of a line and of the screen. */
+    private static final String HOME = "\u001b[H";
+
+    private static final String ERASE_LINE = "\u001b[K";
+    private static final String ERASE_BELOW = "\u001b[J";
+
+    /** Lines of the display other than the volume and node rows. */
+    private static final int LINES_AROUND = 7;
+
+    /** The columns to drop on a narrow terminal, in order. */
+    private static final List<String> EXPENDABLE =
+            List.of("OTHERS/S", "P50", "OWNER", "QUEUE", "MIB/S");
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Connection connection;
+
+    @Option(names = "--once", description = "Measure once, print the result, and exit.")
+    private boolean isOnce;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            description = "Measurement interval in seconds, 1 to 30; default ${DEFAULT-VALUE}.")
+    private int interval = 2;
+
+    @Option(
+            names = "--rows",
+            paramLabel = "N",
+            description = "Show only the N busiest volumes; default ${DEFAULT-VALUE}.")
+    private int rows = 20;
+
+    @Option(
+            names = "--stages",
+            description = {
+                "Show read and write latency by stage instead: receiving the host's data,"
+                        + " forwarding to the owner, admission, the network to the placement"
+                        + " group, the group, its device, and the other replicas."
+            })
+    private boolean isByStage;
+
+    @Override
+    public Integer call() {
+        if (interval < 1 || interval > INTERVAL_MAX || rows < 1) {
+            throw connection.usage("--interval takes 1 to " + INTERVAL_MAX + ", --rows at least 1");
+        }
+        boolean isLive = !isOnce && connection.isForPeople() && Terminal.isPresent();
+        PrintWriter out = connection.out();
+        if (isLive) {
+            Terminal.endAtQ(out);
+        }
+        Terminal terminal = new Terminal();
+        do {
+            JsonNode json = connection.client().get("/v1/statistics?seconds=" + interval);
+            if (isLive) {
+                var activity = Views.of(json, StatisticsSchemas.Activity.class);
+                int fit = terminal.rows() - LINES_AROUND - activity.nodes().size();
+                int width = terminal.columns() - 1; // some terminals wrap at the last column
+                String text = text(activity, Math.clamp(fit, 1, rows), isByStage, width);
+                out.print(HOME + text.replace("\n", ERASE_LINE + "\n") + ERASE_BELOW);
+                out.flush();
+            } else {
+                connection.print(
+                        json,
+                        () ->
+                                text(
+                                        Views.of(json, StatisticsSchemas.Activity.class),
+                                        rows,
+                                        isByStage,
+                                        Integer.MAX_VALUE));
+            }
+        } while (!isOnce && !out.checkError());
+        return CliException.EXIT_OK;
+    }
+
+    public static String text(
+            StatisticsSchemas.Activity activity, int rows, boolean isByStage, int width) {
+        List<StatisticsSchemas.VolumeActivity> busiest =
+                activity.volumes().stream()
+                        .sorted(
+                                Comparator.comparingDouble(TopCommand::perSecond)
+                                        .reversed()
+                                        .thenComparing(StatisticsSchemas.VolumeActivity::volume))
+                        .limit(rows)
+                        .toList();
+        return isByStage
+                ? Terminal.cut(StagesTable.of(busiest), width)
+                : text(activity, busiest, width);
+    }
+
+    private static String text(
+            StatisticsSchemas.Activity activity,
+            List<StatisticsSchemas.VolumeActivity> busiest,
+            int width) {
+        Table volumes = table("VOLUME", "OWNER");
+        busiest.forEach(v ->
+                row(
+                        volumes,
+                        List.of(v.volume(), "node " + v.owner()),
+                        v.queueDepth(),
+                        v.reads(),
+                        v.writes(),
+                        v.others()));
+        Table nodes = table("NODE", "");
+        for (StatisticsSchemas.NodeActivity node : activity.nodes()) {
+            row(
+                    nodes,
+                    List.of(node.node(), ""),
+                    node.queueDepth(),
+                    node.reads(),
+                    node.writes(),
+                    node.others());
+        }
+        int hidden = activity.volumes().size() - busiest.size();
+        return "%s, %s s measured, times in ms%n%n%s%s%n%s"
+                .formatted(
+                        LocalTime.now().truncatedTo(ChronoUnit.SECONDS),
+                        activity.seconds(),
+                        volumes.render(width, EXPENDABLE),
+                        hidden == 0 ? "" : "and " + hidden + " quieter ones; see --rows\n",
+                        nodes.render(width, EXPENDABLE));
+    }
+
+    private static double perSecond(StatisticsSchemas.VolumeActivity volume) {
+        return volume.reads().perSecond()
+                + volume.writes().perSecond()
+                + volume.others().perSecond();
+    }
+
+    private static Table table(String... first) {
+        return new Table(
+                Stream.concat(
+                                Arrays.stream(first),
+                                Stream.of(
+                                        "QUEUE",
+                                        "READS/S",
+                                        "MIB/S",
+                                        "P50",
+                                        "P99",
+                                        "WRITES/S",
+                                        "MIB/S",
+                                        "P50",
+                                        "P99",
+                                        "OTHERS/S"))
+                        .toArray(String[]::new));
+    }
+
+    private static void row(
+            Table table,
+            List<Object> first,
+            int queueDepth,
+            StatisticsSchemas.IoActivity reads,
+            StatisticsSchemas.IoActivity writes,
+            StatisticsSchemas.IoActivity others) {
+        table.row(
+                first.get(0),
+                first.get(1),
+                queueDepth,
+                Math.round(reads.perSecond()),
+                decimal(reads.bytesPerSecond() / MIB),
+                time(reads.p50Millis()),
+                time(reads.p99Millis()),
+                Math.round(writes.perSecond()),
+                decimal(writes.bytesPerSecond() / MIB),
+                time(writes.p50Millis()),
+                time(writes.p99Millis()),
+                Math.round(others.perSecond()));
+    }
+
+    private static String time(@Nullable Double millis) {
+        return millis == null ? "-" : String.format(Locale.ROOT, "%.2f", millis);
+    }
+
+    private static String decimal(double value) {
+        return String.format(Locale.ROOT, "%.1f", value);
+    }
+}

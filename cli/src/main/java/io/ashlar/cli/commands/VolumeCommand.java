@@ -1,0 +1,669 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HostSchemas;
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.SnapshotName;
+import io.ashlar.cli.text.FenceText;
+import io.ashlar.cli.text.StatusText;
+import io.ashlar.cli.text.VolumeText;
+import io.ashlar.cli.transfer.ExportCommand;
+import io.ashlar.cli.transfer.ImportCommand;
+import io.ashlar.common.ByteSize;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code ashlar volume}. */
+@Command(
+        name = "volume",
+        description = "Create, clone, list, show, label, resize, delete, restore and map volumes.",
+        subcommands = {RewindCommand.class, ExportCommand.class, ImportCommand.class})
+public final class VolumeCommand {
+    private static final String PATH = "/v1/volumes/";
+    private static final String TRASH = "/v1/trash";
+
+    @Command(name = "create", description = "Create a volume.")
+    void create(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
+            @Option(
+                            names = {"-s", "--size"},
+                            paramLabel = "SIZE",
+                            required = true,
+                            description = "Its size, for example 10GiB.")
+                    String size,
+            @Option(
+                            names = "--pool",
+                            paramLabel = "POOL",
+                            description = "Its pool; default: default.")
+                    @Nullable String pool,
+            @Option(
+                            names = "--block-size",
+                            paramLabel = "512|4096",
+                            description = "Logical block size: 512 (default) or 4096.")
+                    @Nullable Integer blockSize,
+            @Option(
+                            names = "--chunk-size",
+                            paramLabel = "BYTES",
+                            description = "Unit of placement in bytes; default 4194304.")
+                    @Nullable Integer chunkSize,
+            @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
+            @Option(
+                            names = "--lun",
+                            paramLabel = "LUN",
+                            description = "With --any-host: its LUN; default: the lowest free one.")
+                    @Nullable Integer lun,
+            @Option(
+                            names = "--encrypted",
+                            description =
+                                    "Encrypt the volume and its clones at rest; see 'ashlar key"
+                                            + " create'.")
+                    boolean encrypted,
+            @Option(
+                            names = "--durability",
+                            paramLabel = "sync|replicated",
+                            description =
+                                    "When a write is acknowledged: sync (the default), once all"
+                                            + " replicas have fsynced it; replicated, once all"
+                                            + " have it in memory, to be fsynced at the host's"
+                                            + " next flush.")
+                    @Nullable String durability) {
+        if (lun != null && !anyHost) {
+            throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
+        }
+        var request =
+                new VolumeSchemas.CreateVolume(
+                        name,
+                        size,
+                        null,
+                        pool,
+                        chunkSize,
+                        blockSize,
+                        anyHost,
+                        lun,
+                        encrypted ? true : null,
+                        durability);
+        JsonNode made = connection.client().change("POST", "/v1/volumes", request);
+        connection.print(made, () -> "volume " + name + " created" + seenBy(made));
+    }
+
+    /** The LUN of a new volume, or how to map it. */
+    private static String seenBy(JsonNode made) {
+        Integer lun = Views.of(made, VolumeSchemas.Volume.class).anyHostLun();
+        return lun == null
+                ? "; 'ashlar volume map' maps it to hosts\n"
+                : "; any host sees it as LUN " + lun + "\n";
+    }
+
+    @Command(
+            name = "clone",
+            description = {
+                "Create a volume as a clone of a snapshot.",
+                "The clone is writable immediately, and shares unmodified data with the snapshot."
+            })
+    void clone(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "VOLUME@SNAPSHOT", description = "The snapshot to clone.")
+                    SnapshotName which,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
+            @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
+            @Option(
+                            names = "--lun",
+                            paramLabel = "LUN",
+                            description = "With --any-host: its LUN; default: the lowest free one.")
+                    @Nullable Integer lun,
+            @Option(
+                            names = "--flatten",
+                            description =
+                                    "Also start a job that copies the shared data; see 'ashlar"
+                                            + " volume flatten'.")
+                    boolean flatten) {
+        if (lun != null && !anyHost) {
+            throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
+        }
+        JsonNode made =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                which.path() + "/clone",
+                                new SnapshotSchemas.CloneVolume(name, anyHost, lun));
+        if (flatten) {
+            connection.client().change("POST", "/v1/jobs", flattened(name));
+        }
+        connection.print(made, () -> "volume " + name + " shows " + which + seenBy(made));
+    }
+
+    @Command(
+            name = "flatten",
+            description = {
+                "Copy the data that a clone shares with a snapshot, to make it independent.",
+                "Hosts keep running. The clone's existing snapshots still depend on its source."
+            })
+    void flatten(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
+        JobCommand.start(connection, flattened(name));
+    }
+
+    private static ClusterSchemas.StartJob flattened(String name) {
+        return new ClusterSchemas.StartJob("FLATTEN", null, name, null, null);
+    }
+
+    @Command(name = "list", description = "List the volumes.")
+    void list(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--label",
+                            paramLabel = "KEY[=VALUE]",
+                            split = ",",
+                            description =
+                                    "List only volumes with this label; if repeated, with all of"
+                                            + " them.")
+                    @Nullable List<String> labels) {
+        String filter =
+                labels == null || labels.isEmpty()
+                        ? ""
+                        : "?label=" + ApiClient.segment(String.join(",", labels));
+        JsonNode json = connection.client().get("/v1/volumes" + filter);
+        connection.print(
+                json,
+                () -> StatusText.volumes(List.of(Views.of(json, VolumeSchemas.Volume[].class))));
+    }
+
+    @Command(
+            name = "show",
+            description = {
+                "Show one volume, and its placement on the nodes.",
+                "Used space is shown if it can be computed quickly; --space waits for it, about a"
+                        + " minute for 10 TiB."
+            })
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
+            @Option(
+                            names = "--space",
+                            description = "Compute its used space, however long that takes.")
+                    boolean space) {
+        String path = PATH + ApiClient.segment(name);
+        JsonNode json = connection.client().get(path);
+        if (json instanceof ObjectNode volume) {
+            volume.put("usedBytes", SpaceSum.of(connection.client(), path, space));
+        }
+        connection.print(json, () -> StatusText.volume(Views.of(json, VolumeSchemas.Volume.class)));
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Raise a volume's durability online, so that it acknowledges only writes that are"
+                        + " on stable storage.",
+                "When the command ends, earlier writes are on stable storage too. This cannot be"
+                        + " undone: hosts would not know that they must flush."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Option(
+                            names = "--durability",
+                            paramLabel = "sync",
+                            required = true,
+                            description = "The new durability.")
+                    String durability) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + ApiClient.segment(name) + "/settings",
+                                new VolumeSchemas.VolumeSettings(durability));
+        connection.print(json, () -> "volume " + name + " has durability " + durability + "\n");
+    }
+
+    @Command(
+            name = "resize",
+            description = {
+                "Grow a volume, or shrink it with --shrink, without interrupting I/O.",
+                "Hosts are notified, and see the new size when they rescan their paths. A volume"
+                        + " that has data beyond the new end is left unchanged."
+            })
+    void resize(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(paramLabel = "SIZE", description = "Its new size, for example 20GiB.")
+                    String size,
+            @Option(
+                            names = "--shrink",
+                            description =
+                                    "Allow a smaller size. Shrink the file system and partitions"
+                                            + " first.")
+                    boolean shrink,
+            @Option(
+                            names = "--discard-data",
+                            description =
+                                    "With --shrink: do not check for data beyond the new end; it"
+                                            + " is lost, except in snapshots.")
+                    boolean discardData,
+            @Mixin Confirmation confirmation) {
+        if (discardData && !shrink) {
+            throw connection.usage("--discard-data requires --shrink");
+        }
+        String path = PATH + ApiClient.segment(name);
+        var request =
+                new VolumeSchemas.ResizeVolume(
+                        size, null, shrink ? true : null, discardData ? true : null);
+        if (shrink || confirmation.isDryRun()) {
+            String without = discardData ? ", without what it has beyond that" : "";
+            confirmation.change(
+                    connection,
+                    new Confirmation.Action("give volume " + name + " " + size + without, discardData),
+                    "PATCH",
+                    path,
+                    request,
+                    json -> resized(name, json));
+        } else {
+            JsonNode json = connection.client().change("PATCH", path, request);
+            connection.print(json, () -> resized(name, json));
+        }
+    }
+
+    private static String resized(String name, JsonNode json) {
+        long bytes = Views.of(json, VolumeSchemas.Volume.class).bytes();
+        return "volume %s has %s (%s bytes)%n".formatted(name, ByteSize.format(bytes), bytes);
+    }
+
+    @Command(
+            name = "qos",
+            description = {
+                "Set a volume's QoS limits; they replace the previous limits immediately.",
+                "Commands beyond the limits are delayed. 'ashlar volume show' shows the limits."
+            })
+    void qos(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Mixin QosOptions limits) {
+        limits.change(connection, PATH + ApiClient.segment(name), "volume " + name);
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a volume: it is unmapped from all hosts, and its data is deleted after"
+                        + " the retention time.",
+                "Until then it is in the trash, and 'ashlar volume restore' restores it; 'ashlar"
+                        + " cluster show' shows the retention time."
+            })
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "Its name.") String name,
+            @Option(names = "--now", description = "Delete its data immediately and permanently.")
+                    boolean now) {
+        boolean isFinal = now || (confirmation.showsAction() && !hasTrash(connection));
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "delete volume "
+                                + name
+                                + (isFinal ? " with all its contents, permanently" : "")
+                                + (confirmation.showsAction() ? seenBy(connection, name) : ""),
+                        true),
+                "DELETE",
+                PATH + ApiClient.segment(name) + (now ? "?now=true" : ""),
+                null,
+                _ -> "volume " + name + " deleted\n");
+    }
+
+    /** Names the hosts that lose the volume. */
+    private static String seenBy(Connection connection, String name) {
+        JsonNode json = connection.client().get(PATH + ApiClient.segment(name));
+        return VolumeText.seenBy(Views.of(json, VolumeSchemas.Volume.class));
+    }
+
+    private static boolean hasTrash(Connection connection) {
+        JsonNode json = connection.client().get("/v1/settings");
+        Long seconds = Views.of(json, ClusterSchemas.Settings.class).trashSeconds();
+        return seconds == null || seconds > 0;
+    }
+
+    @Command(name = "trash", description = "List the deleted volumes that can be restored.")
+    void trash(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(TRASH);
+        connection.print(
+                json,
+                () ->
+                        VolumeText.trash(
+                                List.of(Views.of(json, VolumeSchemas.TrashedVolume[].class))));
+    }
+
+    @Command(
+            name = "restore",
+            description = {
+                "Restore a deleted volume from the trash.",
+                "Its mappings to hosts and groups are restored where the LUN is still free."
+            })
+    void restore(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume,
+            @Option(
+                            names = "--as",
+                            paramLabel = "NAME",
+                            description = "A new name, if its own is taken.")
+                    @Nullable String name) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                TRASH + "/" + ApiClient.segment(volume) + "/restore",
+                                new VolumeSchemas.RestoreVolume(name));
+        connection.print(
+                json,
+                () -> {
+                    VolumeSchemas.Volume restored = Views.of(json, VolumeSchemas.Volume.class);
+                    String seenBy = VolumeText.seenBy(restored);
+                    return "volume "
+                            + restored.name()
+                            + " is back"
+                            + (seenBy.isEmpty() ? "; 'ashlar volume map' maps it to hosts" : seenBy)
+                            + "\n";
+                });
+    }
+
+    @Command(
+            name = "purge",
+            description = "Permanently delete a volume in the trash, before it expires.")
+    void purge(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete the contents of volume " + volume + " permanently", true),
+                "DELETE",
+                TRASH + "/" + ApiClient.segment(volume),
+                null,
+                _ -> "volume " + volume + " is deleted permanently\n");
+    }
+
+    @Command(name = "rename", description = "Rename a volume; hosts are not affected.")
+    void rename(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "Its current name.") String name,
+            @Parameters(paramLabel = "NEW", description = "Its new name.") String wanted) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                PATH + ApiClient.segment(name) + "/name",
+                                new VolumeSchemas.RenameVolume(wanted));
+        connection.print(json, () -> "volume " + name + " is called " + wanted + "\n");
+    }
+
+    @Command(
+            name = "label",
+            description =
+                    "Set and remove labels of a volume; 'volume list --label' filters by them.")
+    void label(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(
+                            index = "1..*",
+                            paramLabel = "KEY=VALUE",
+                            arity = "0..*",
+                            description = "Labels to set.")
+                    @Nullable List<String> labels,
+            @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
+                    @Nullable List<String> removed) {
+        TreeMap<String, @Nullable String> changes = new TreeMap<>();
+        if (removed != null) {
+            removed.forEach(key -> changes.put(key, null));
+        }
+        if (labels != null) {
+            for (String label : labels) {
+                int equals = label.indexOf('=');
+                if (equals <= 0) {
+                    throw connection.usage("'" + label + "' is not a label; write KEY=VALUE");
+                }
+                changes.put(label.substring(0, equals), label.substring(equals + 1));
+            }
+        }
+        if (changes.isEmpty()) {
+            throw connection.usage("give KEY=VALUE, or --remove KEY");
+        }
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PATCH",
+                                PATH + ApiClient.segment(name) + "/labels",
+                                new VolumeSchemas.LabelVolume(changes));
+        connection.print(
+                json,
+                () ->
+                        "volume "
+                                + name
+                                + " has the labels "
+                                + VolumeText.labels(Views.of(json, VolumeSchemas.Volume.class))
+                                + "\n");
+    }
+
+    @Command(
+            name = "clear-reservations",
+            description = {
+                "Remove all registrations and the reservation of a volume, regardless of the"
+                        + " holder.",
+                "Use this for hosts that are permanently gone: others can write immediately."
+            })
+    void clearReservations(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "let others write to volume " + name + ", whoever holds it", false),
+                "DELETE",
+                PATH + ApiClient.segment(name) + "/reservations",
+                null,
+                _ -> "volume " + name + " is reserved by nobody\n");
+    }
+
+    @Command(
+            name = "clear-protection",
+            description = {
+                "Clear write protection (SWP) that a host has set on a volume.",
+                "Use this if that host is gone, or no longer knows that it set the protection."
+            })
+    void clearProtection(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "let hosts write to volume " + name + ", though one forbade it", false),
+                "DELETE",
+                PATH + ApiClient.segment(name) + "/write-protection",
+                null,
+                _ -> "hosts can write to volume " + name + "\n");
+    }
+
+    @Command(
+            name = "move",
+            description = {
+                "Move the ownership of a volume to another node.",
+                "Hosts see no errors: commands are held until the new owner serves I/O."
+            })
+    void move(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(paramLabel = "NODE", description = "The id of its new owner.") int node) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                PATH + ApiClient.segment(name) + "/move",
+                                new VolumeSchemas.MoveVolume(node));
+        connection.print(
+                json,
+                () -> {
+                    VolumeSchemas.Moved moved = Views.of(json, VolumeSchemas.Moved.class);
+                    return "volume %s moved from node %s to node %s, access epoch %s%n"
+                            .formatted(name, moved.from(), moved.to(), moved.accessEpoch());
+                });
+    }
+
+    @Command(
+            name = "move-pool",
+            description = {
+                "Move a volume with its data and snapshots to another pool.",
+                "Hosts keep running; their I/O is held briefly at the cutover. 'ashlar job'"
+                        + " shows, pauses and cancels the move."
+            })
+    void movePool(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(paramLabel = "POOL", description = "The destination pool.") String pool) {
+        JobCommand.start(
+                connection, new ClusterSchemas.StartJob("MOVE_POOL", null, name, null, pool));
+    }
+
+    @Command(
+            name = "fence-proof",
+            description = {
+                "Show a volume's recent fence certificates: changes of its owner and of hosts'"
+                        + " paths.",
+                "Nodes keep them in memory. Changes of owner are also in the nodes' logs."
+            })
+    void fenceProof(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name) {
+        JsonNode json = connection.client().get(PATH + ApiClient.segment(name) + "/fence-proof");
+        connection.print(
+                json, () -> FenceText.proof(Views.of(json, VolumeSchemas.FenceProof.class)));
+    }
+
+    @Command(
+            name = "map",
+            description = "Map a volume to a host, to a host group, or to every host.")
+    void map(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(
+                            paramLabel = "HOST",
+                            arity = "0..1",
+                            description = "The host's initiator name; or --group or --any-host.")
+                    @Nullable String host,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUP",
+                            description = "A host group instead of a host.")
+                    @Nullable String group,
+            @Option(
+                            names = "--any-host",
+                            description = "Every host, whether the cluster knows it or not.")
+                    boolean anyHost,
+            @Option(
+                            names = "--lun",
+                            paramLabel = "LUN",
+                            description = "LUN; default: the lowest free one.")
+                    @Nullable Integer lun) {
+        Viewer viewer = Viewer.of(connection, host, group, anyHost);
+        JsonNode json =
+                connection
+                        .client()
+                        .change("PUT", viewer.path(name), new HostSchemas.MapVolume(lun));
+        connection.print(
+                json,
+                () ->
+                        viewer.words()
+                                + (viewer.areMany() ? " see " : " sees ")
+                                + name
+                                + " as LUN "
+                                + Views.of(json, HostSchemas.GroupMapping.class).lun()
+                                + "\n");
+    }
+
+    @Command(
+            name = "unmap",
+            description = "Unmap a volume from a host, from a host group, or from every host.")
+    void unmap(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(
+                            paramLabel = "HOST",
+                            arity = "0..1",
+                            description = "The host's initiator name; or --group or --any-host.")
+                    @Nullable String host,
+            @Option(
+                            names = "--group",
+                            paramLabel = "GROUP",
+                            description = "A host group instead of a host.")
+                    @Nullable String group,
+            @Option(
+                            names = "--any-host",
+                            description = "Every host, if the volume is mapped to every host.")
+                    boolean anyHost) {
+        Viewer viewer = Viewer.of(connection, host, group, anyHost);
+        confirmation.change(
+                connection,
+                new Confirmation.Action("take volume " + name + " away from " + viewer.words(), false),
+                "DELETE",
+                viewer.path(name),
+                null,
+                _ ->
+                        viewer.words()
+                                + (viewer.areMany() ? " do" : " does")
+                                + " not see "
+                                + name
+                                + " any more\n");
+    }
+
+    /**
+     * The host or hosts of a mapping.
+     *
+     * @param root the API path of their collection; empty for every host
+     * @param name of the host or group
+     */
+    private record Viewer(String root, String name, String words, boolean areMany) {
+        static Viewer of(
+                Connection connection,
+                @Nullable String host,
+                @Nullable String group,
+                boolean anyHost) {
+            if (host != null && group == null && !anyHost) {
+                return new Viewer("/v1/hosts", host, "host " + host, false);
+            }
+            if (host == null && group != null && !anyHost) {
+                return new Viewer("/v1/host-groups", group, "the hosts of " + group, true);
+            }
+            if (host == null && group == null && anyHost) {
+                return new Viewer("", "", "every host", false);
+            }
+            throw connection.usage("give a host, --group GROUP, or --any-host");
+        }
+
+        String path(String volume) {
+            String segment = ApiClient.segment(volume);
+            return root.isEmpty()
+                    ? PATH + segment + "/any-host"
+                    : root + "/" + ApiClient.segment(name) + "/volumes/" + segment;
+        }
+    }
+}

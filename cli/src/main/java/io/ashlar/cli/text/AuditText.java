@@ -1,0 +1,33 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.ClusterSchemas;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Formats the audit log. */
+public final class AuditText {
+    private AuditText() {}
+
+    public static String entries(List<ClusterSchemas.Audit> entries) {
+        boolean hasTokens = entries.stream().anyMatch(entry -> entry.token() != null);
+        Table table =
+                hasTokens
+                        ? new Table("TIME", "TOKEN", "USER", "FROM", "NODE", "CHANGE")
+                        : new Table("TIME", "USER", "FROM", "NODE", "CHANGE");
+        for (ClusterSchemas.Audit entry : entries) {
+            List<Object> cells = new ArrayList<>(List.of(entry.time()));
+            if (hasTokens) {
+                cells.add(entry.token() == null ? "-" : entry.token());
+            }
+            cells.add(entry.user() == null ? "-" : entry.user());
+            cells.add(entry.address());
+            cells.add(entry.node());
+            cells.add(
+                    entry.detail() == null
+                            ? entry.action()
+                            : entry.action() + " " + entry.detail());
+            table.row(cells.toArray());
+        }
+        return table.render();
+    }
+}

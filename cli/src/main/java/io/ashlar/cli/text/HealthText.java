@@ -1,0 +1,48 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.api.HealthSchemas.HealthReport;
+import io.ashlar.api.HealthSchemas.Mute;
+import java.util.List;
+
+/** A health report as text. The first line is a summary, for monitoring systems that show one. */
+public final class HealthText {
+    private HealthText() {}
+
+    public static String of(HealthReport report) {
+        List<String> codes =
+                report.conditions().stream()
+                        .filter(c -> c.mutedUntil() == null && !c.severity().equals("INFO"))
+                        .map(Condition::code)
+                        .distinct()
+                        .toList();
+        StringBuilder text = new StringBuilder(report.status());
+        text.append(codes.isEmpty() ? "" : ": " + String.join(", ", codes)).append('\n');
+        report.conditions().forEach(condition -> text.append('\n').append(condition(condition)));
+        if (!report.mutes().isEmpty()) {
+            text.append('\n');
+            report.mutes().forEach(mute -> text.append(mute(mute)));
+        }
+        return text.toString();
+    }
+
+    private static String condition(Condition condition) {
+        return "%-8s  %s  %s%s\n  problem %s\n  effect  %s\n  remedy  %s\n"
+                .formatted(
+                        condition.severity(),
+                        condition.code(),
+                        condition.subject(),
+                        condition.mutedUntil() == null ? "" : "  (muted)",
+                        condition.message(),
+                        condition.effect(),
+                        condition.remedy());
+    }
+
+    public static String mute(Mute mute) {
+        return "%s is muted for %s until %s\n"
+                .formatted(
+                        mute.code(),
+                        mute.subject() == null ? "all subjects" : mute.subject(),
+                        mute.until());
+    }
+}

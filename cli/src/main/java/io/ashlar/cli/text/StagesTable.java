@@ -1,0 +1,56 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.api.StatisticsSchemas.Stages;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats each volume's mean read and write latency by stage. */
+public final class StagesTable {
+    private StagesTable() {}
+
+    public static String of(List<StatisticsSchemas.VolumeActivity> volumes) {
+        Table table =
+                new Table(
+                        "VOLUME",
+                        "KIND",
+                        "PER S",
+                        "HOST DATA",
+                        "TO OWNER",
+                        "ADMISSION",
+                        "TO GROUP",
+                        "GROUP",
+                        "DEVICE",
+                        "COPIES");
+        for (StatisticsSchemas.VolumeActivity volume : volumes) {
+            row(table, volume, "reads", volume.reads());
+            row(table, volume, "writes", volume.writes());
+        }
+        return "mean times in ms, one after the other%n%n%s".formatted(table.render());
+    }
+
+    private static void row(
+            Table table,
+            StatisticsSchemas.VolumeActivity volume,
+            String kind,
+            StatisticsSchemas.IoActivity done) {
+        Stages stages = done.stages();
+        if (stages != null) {
+            table.row(
+                    volume.volume(),
+                    kind,
+                    Math.round(done.perSecond()),
+                    time(stages.hostDataMillis()),
+                    time(stages.forwardingMillis()),
+                    time(stages.admissionMillis()),
+                    time(stages.networkMillis()),
+                    time(stages.groupMillis()),
+                    time(stages.deviceMillis()),
+                    time(stages.copiesMillis()));
+        }
+    }
+
+    private static String time(double millis) {
+        return String.format(Locale.ROOT, "%.3f", millis);
+    }
+}

@@ -1,0 +1,509 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HostSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.commands.JobCommand;
+import io.ashlar.cli.commands.QosOptions;
+import io.ashlar.common.ByteSize;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Formats status, nodes, volumes, pools and hosts. */
+public final class StatusText {
+    /** The most volumes that the status lists. */
+    private static final int VOLUMES_MAX = 20;
+
+    private StatusText() {}
+
+    public static String status(ClusterSchemas.Status status) {
+        ClusterSchemas.Groups groups = status.placementGroups();
+        StringBuilder text = new StringBuilder();
+        text.append("cluster   ").append(status.cluster()).append('\n');
+        text.append("health    ").append(word(status.health()));
+        if (!status.inTouch()) {
+            text.append(" (node ")
+                    .append(status.respondent())
+                    .append(" has no contact with a leader; what follows may be stale)");
+        }
+        text.append('\n');
+        text.append("target    ").append(status.target()).append('\n');
+        text.append("leader    ")
+                .append(status.leader() == null ? "none known" : "node " + status.leader())
+                .append(", term ")
+                .append(status.term())
+                .append('\n');
+        text.append("groups    ")
+                .append(groups.total())
+                .append(": ")
+                .append(groups.healthy())
+                .append(" healthy, ")
+                .append(groups.degraded())
+                .append(" degraded, ")
+                .append(groups.unavailable())
+                .append(" unavailable\n");
+        groups.reasons()
+                .forEach((reason, count) ->
+                        text.append("          ")
+                                .append(count)
+                                .append(": ")
+                                .append(reason)
+                                .append('\n'));
+        text.append("space     ")
+                .append(ByteSize.format(status.space().usedBytes()))
+                .append(" used of ")
+                .append(ByteSize.format(status.space().capacityBytes()))
+                .append(", all copies counted\n");
+        text.append(fileSystems(status.nodes()));
+        text.append(UpgradeText.summary(status));
+        status.warnings()
+                .forEach(warning -> text.append("WARNING   ").append(warning).append('\n'));
+        if (status.health() != ClusterSchemas.Health.HEALTHY || !status.warnings().isEmpty()) {
+            text.append("          'ashlar health' explains the effects and remedies\n");
+        }
+        if (status.jobs() != null) {
+            status.jobs().forEach(job -> text.append("job       ").append(JobCommand.line(job)));
+        }
+        text.append('\n');
+        text.append(nodes(status.nodes()));
+        for (NodeSchemas.Node node : status.nodes()) {
+            String left = left(node);
+            if (!left.isEmpty()) {
+                text.append("\nnode ").append(node.id()).append('\n').append(left);
+            }
+        }
+        if (!status.volumes().isEmpty()) {
+            text.append('\n').append(atAGlance(status.volumes()));
+        }
+        return text.toString();
+    }
+
+    /** All volumes if there are few, otherwise only the unhealthy ones. */
+    private static String atAGlance(List<VolumeSchemas.Volume> volumes) {
+        if (volumes.size() <= VOLUMES_MAX) {
+            return volumes(volumes);
+        }
+        List<VolumeSchemas.Volume> ailing =
+                volumes.stream()
+                        .filter(volume -> volume.health() != ClusterSchemas.Health.HEALTHY)
+                        .sorted(Comparator.comparing(VolumeSchemas.Volume::health).reversed())
+                        .toList();
+        List<VolumeSchemas.Volume> shown = ailing.subList(0, Math.min(ailing.size(), VOLUMES_MAX));
+        return (shown.isEmpty() ? "" : volumes(shown))
+                + volumes.size()
+                + " volumes, "
+                + (ailing.isEmpty() ? "all healthy" : ailing.size() + " of them not healthy")
+                + "; 'ashlar volume list' lists them\n";
+    }
+
+    /** Shows the file system with the least free space, which fills first. */
+    private static String fileSystems(List<NodeSchemas.Node> nodes) {
+        NodeSchemas.Node where = null;
+        NodeSchemas.Device tightest = null;
+        long least = Long.MAX_VALUE;
+        for (NodeSchemas.Node node : nodes) {
+            for (NodeSchemas.Device device : node.devices()) {
+                Long free = device.fileSystemFreeBytes();
+                if (free != null && free < least) {
+                    where = node;
+                    tightest = device;
+                    least = free;
+                }
+            }
+        }
+        if (where == null || tightest == null || tightest.fileSystemUsedBytes() == null) {
+            return "";
+        }
+        return "          file systems: "
+                + ByteSize.format(least)
+                + " free, "
+                + ByteSize.format(tightest.fileSystemUsedBytes())
+                + " used by all at the tightest, "
+                + (tightest.directory() == null ? "a device" : tightest.directory())
+                + " of node "
+                + where.id()
+                + "\n";
+    }
+
+    /** One line for a live display. */
+    public static String line(ClusterSchemas.Status status) {
+        ClusterSchemas.Groups groups = status.placementGroups();
+        String nodes =
+                status.nodes().stream()
+                        .map(n -> n.id() + (n.up() ? n.leader() ? " leads" : " up" : " DOWN"))
+                        .collect(Collectors.joining(", "));
+        return String.format(
+                Locale.ROOT,
+                "%s | nodes: %s | groups: %d healthy, %d degraded, %d unavailable | %s used",
+                word(status.health()),
+                nodes,
+                groups.healthy(),
+                groups.degraded(),
+                groups.unavailable(),
+                ByteSize.format(status.space().usedBytes()));
+    }
+
+    public static String nodes(List<NodeSchemas.Node> nodes) {
+        Table table =
+                new Table(
+                        "NODE",
+                        "STATE",
+                        "VOTES",
+                        "DOMAIN",
+                        "WEIGHT",
+                        "ISCSI",
+                        "PRIMARIES",
+                        "REPLICAS",
+                        "VOLUMES",
+                        "USED",
+                        "CAPACITY");
+        for (NodeSchemas.Node node : nodes) {
+            table.row(
+                    node.id(),
+                    state(node),
+                    node.voter() ? "yes" : "no",
+                    node.failureDomain(),
+                    node.weight(),
+                    node.addresses().iscsi(),
+                    node.primaries(),
+                    node.replicas(),
+                    node.volumes(),
+                    size(node.devices(), true),
+                    size(node.devices(), false));
+        }
+        return table.render();
+    }
+
+    private static String state(NodeSchemas.Node node) {
+        if (!node.up()) {
+            return "down";
+        }
+        String state = !node.inTouch() ? "out of touch" : node.leader() ? "up, leads" : "up";
+        return node.adminState().equals("ACTIVE")
+                ? state
+                : state + ", " + node.adminState().toLowerCase(Locale.ROOT);
+    }
+
+    private static String size(@Nullable Long bytes) {
+        return bytes == null ? "-" : ByteSize.format(bytes);
+    }
+
+    private static String size(List<NodeSchemas.Device> devices, boolean used) {
+        long bytes = 0;
+        for (NodeSchemas.Device device : devices) {
+            Long part = used ? device.usedBytes() : device.capacityBytes();
+            if (part == null) {
+                return "-";
+            }
+            bytes += part;
+        }
+        return ByteSize.format(bytes);
+    }
+
+    public static String node(NodeSchemas.Node node) {
+        NodeSchemas.Addresses a = node.addresses();
+        StringBuilder text = new StringBuilder();
+        text.append("node         ").append(node.id()).append('\n');
+        text.append("state        ").append(state(node)).append('\n');
+        text.append("incarnation  ").append(node.incarnation()).append('\n');
+        text.append("domain       ").append(node.failureDomain()).append('\n');
+        text.append("weight       ").append(node.weight()).append('\n');
+        text.append("votes        ").append(node.voter() ? "yes" : "no").append('\n');
+        a.iscsiPortals()
+                .forEach(portal -> text.append("iscsi        ").append(portal).append('\n'));
+        a.nvmePortals().forEach(portal -> text.append("nvme         ").append(portal).append('\n'));
+        text.append("data         ").append(a.data()).append('\n');
+        text.append("liveness     ").append(a.liveness()).append('\n');
+        text.append("raft         ").append(a.raft()).append('\n');
+        text.append("api          ").append(a.api()).append('\n');
+        if (node.links() != null) {
+            node.links()
+                    .forEach(link -> text.append("link         ").append(link(link)).append('\n'));
+        }
+        text.append("groups       leads ")
+                .append(node.primaries())
+                .append(", member of ")
+                .append(node.replicas())
+                .append('\n');
+        text.append("volumes      owns ").append(node.volumes()).append('\n');
+        text.append(left(node)).append('\n');
+        Table table = new Table("DEVICE", "USED", "CAPACITY", "FILE SYSTEM USED", "FREE", "STATE");
+        for (NodeSchemas.Device device : node.devices()) {
+            table.row(
+                    device.id(),
+                    size(List.of(device), true),
+                    size(List.of(device), false),
+                    size(device.fileSystemUsedBytes()),
+                    size(device.fileSystemFreeBytes()),
+                    deviceState(device));
+        }
+        return text.append(table.render()).toString();
+    }
+
+    private static String link(NodeSchemas.DataLink link) {
+        return "to node "
+                + link.to()
+                + ": "
+                + link.transport()
+                + (link.medium() == null ? "" : " over " + link.medium())
+                + (link.reason() == null ? "" : " (" + link.reason() + ")")
+                + (link.fallbacks() == 0 ? "" : ", fallbacks to tcp: " + link.fallbacks());
+    }
+
+    /**
+     * The groups and volumes that still have to move to or from a node; empty if there are none.
+     */
+    public static String left(NodeSchemas.Node node) {
+        StringBuilder text = new StringBuilder();
+        int coming = node.planned() + node.leaving() - node.replicas();
+        if (coming > 0) {
+            text.append("to come      ").append(coming).append(" groups\n");
+        }
+        boolean isEmpty = node.replicas() + node.planned() + node.volumes() == 0;
+        if (node.adminState().equals("DRAINING") && isEmpty && node.voter()) {
+            text.append("to go        its vote; keep it running until that has moved\n");
+        } else if (node.adminState().equals("DRAINING") && isEmpty) {
+            text.append("to go        nothing: it is empty, and can be stopped and removed\n");
+        } else if (node.adminState().equals("DRAINING")) {
+            text.append("to go        ")
+                    .append(node.replicas())
+                    .append(" groups, ")
+                    .append(node.volumes())
+                    .append(" volumes, ")
+                    .append(size(node.devices(), true))
+                    .append(" still on its devices\n");
+        } else if (node.leaving() > 0) {
+            text.append("to go        ").append(node.leaving()).append(" groups\n");
+        }
+        if (node.obstacle() != null) {
+            text.append("obstacle     ").append(node.obstacle()).append('\n');
+        }
+        return text.toString();
+    }
+
+    private static String deviceState(NodeSchemas.Device device) {
+        if (device.failure() != null) {
+            return "failed: " + device.failure();
+        }
+        Boolean writable = device.writable();
+        if (writable == null) {
+            return "unknown";
+        }
+        Long former = device.formerLayoutBytes();
+        return (!writable
+                        ? "full"
+                        : Boolean.TRUE.equals(device.nearlyFull()) ? "nearly full" : "ok")
+                + (former == null || former == 0
+                        ? ""
+                        : ", " + ByteSize.format(former) + " to move to the new layout");
+    }
+
+    public static String volumes(List<VolumeSchemas.Volume> volumes) {
+        Table table =
+                new Table("VOLUME", "SIZE", "HEALTH", "OWNER", "POOL", "CHUNKS", "ATTACHED BY");
+        for (VolumeSchemas.Volume volume : volumes) {
+            table.row(
+                    volume.name(),
+                    ByteSize.format(volume.bytes()),
+                    word(volume.health()),
+                    "node " + volume.owner(),
+                    volume.pool(),
+                    volume.chunks(),
+                    attachedBy(volume));
+        }
+        return table.render();
+    }
+
+    private static String attachedBy(VolumeSchemas.Volume volume) {
+        if (volume.anyHostLun() != null) {
+            return "any host, LUN " + volume.anyHostLun();
+        }
+        int hosts = volume.mappings().size();
+        return hosts == 0 ? "nobody" : hosts + (hosts == 1 ? " host" : " hosts");
+    }
+
+    public static String volume(VolumeSchemas.Volume volume) {
+        StringBuilder text = new StringBuilder();
+        text.append("volume       ").append(volume.name()).append('\n');
+        text.append("id           ").append(volume.id()).append('\n');
+        text.append("identity     ").append(volume.identity()).append('\n');
+        text.append("size         ")
+                .append(ByteSize.format(volume.bytes()))
+                .append(" (")
+                .append(volume.bytes())
+                .append(" bytes)\n");
+        if (volume.usedBytes() != null) {
+            text.append("used         ")
+                    .append(ByteSize.format(volume.usedBytes()))
+                    .append(" at most, one copy counted\n");
+        }
+        text.append("blocks       ")
+                .append(volume.logicalBlockBytes())
+                .append(" bytes, physical 4096\n");
+        text.append("pool         ").append(volume.pool()).append('\n');
+        text.append("health       ").append(word(volume.health())).append('\n');
+        text.append("owner        node ")
+                .append(volume.owner())
+                .append(", access epoch ")
+                .append(volume.accessEpoch())
+                .append('\n');
+        text.append("attached by  ").append(attachedBy(volume)).append('\n');
+        text.append("labels       ").append(VolumeText.labels(volume)).append('\n');
+        if (Boolean.TRUE.equals(volume.encrypted())) {
+            text.append("encrypted    yes\n");
+        }
+        if (volume.durability() != null) {
+            text.append("durability   ")
+                    .append(volume.durability())
+                    .append(", on the disks after a flush\n");
+        }
+        text.append("limits       ").append(QosOptions.text(volume.qos())).append('\n');
+        if (volume.imported() != null) {
+            text.append("imported     up to ")
+                    .append(ByteSize.format(volume.imported()))
+                    .append(
+                            "; until that is over no host can use it, see 'ashlar volume import'\n");
+        }
+        if (volume.refused() != null) {
+            text.append("refused      ")
+                    .append(volume.refused())
+                    .append(" late parts of commands; see 'ashlar volume fence-proof'\n");
+        }
+        if (volume.reservations() != null) {
+            text.append("reserved     ").append(reserved(volume.reservations())).append('\n');
+        }
+        if (volume.writeProtectedBy() != null) {
+            text.append("writable     no, by ")
+                    .append(volume.writeProtectedBy())
+                    .append("; see 'ashlar volume clear-protection'\n");
+        }
+        text.append("chunks       ")
+                .append(volume.chunks())
+                .append(" of ")
+                .append(ByteSize.format(volume.chunkBytes()))
+                .append("\n\n");
+        Table table = new Table("NODE", "PRIMARY OF CHUNKS", "SHARE");
+        for (Map.Entry<Integer, Long> entry : volume.primaries().entrySet()) {
+            table.row(
+                    entry.getKey(),
+                    entry.getValue(),
+                    String.format(
+                            Locale.ROOT, "%.1f %%", 100.0 * entry.getValue() / volume.chunks()));
+        }
+        text.append(table.render());
+        if (!volume.mappings().isEmpty()) {
+            text.append('\n').append(mappings(volume.mappings()));
+        }
+        VolumeSchemas.Reservations reservations = volume.reservations();
+        if (reservations != null && !reservations.registrants().isEmpty()) {
+            text.append('\n').append(registrants(reservations.registrants()));
+        }
+        return text.toString();
+    }
+
+    private static String registrants(List<VolumeSchemas.Registrant> registrants) {
+        Table table = new Table("REGISTERED", "BY NODE", "KEY");
+        registrants.forEach(each -> table.row(each.initiatorPort(), each.node(), each.key()));
+        return table.render();
+    }
+
+    private static String reserved(VolumeSchemas.Reservations reservations) {
+        if (reservations.legacyNode() != null) {
+            return "by a session with node " + reservations.legacyNode() + " (RESERVE)";
+        }
+        if (reservations.type() == null) {
+            return "no";
+        }
+        VolumeSchemas.Registrant holder = reservations.holder();
+        return reservations.type()
+                + (holder == null
+                        ? ""
+                        : ", by " + holder.initiatorPort() + " by node " + holder.node());
+    }
+
+    static String mappings(List<HostSchemas.Mapping> mappings) {
+        Table table = new Table("HOST", "VOLUME", "LUN", "GROUP");
+        mappings.forEach(
+                m -> table.row(m.host(), m.volume(), m.lun(), m.group() == null ? "-" : m.group()));
+        return table.render();
+    }
+
+    public static String pools(List<VolumeSchemas.Pool> pools) {
+        Table table =
+                new Table(
+                        "POOL",
+                        "GROUPS",
+                        "COPIES",
+                        "IN SYNC MIN",
+                        "COMPRESSION",
+                        "VOLUMES",
+                        "LIMITS");
+        for (VolumeSchemas.Pool pool : pools) {
+            table.row(
+                    pool.name(),
+                    pool.placementGroups(),
+                    pool.replicas(),
+                    pool.inSyncMin(),
+                    pool.compression(),
+                    pool.volumes(),
+                    QosOptions.text(pool.qos()));
+        }
+        return table.render();
+    }
+
+    public static String hosts(List<HostSchemas.Host> hosts) {
+        Table table = new Table("HOST", "CHAP", "VOLUMES");
+        for (HostSchemas.Host host : hosts) {
+            table.row(
+                    host.name(),
+                    chap(host.chap()),
+                    host.mappings().stream()
+                            .map(m -> m.volume() + " (LUN " + m.lun() + ")")
+                            .collect(Collectors.joining(", ")));
+        }
+        return table.render();
+    }
+
+    public static String host(HostSchemas.Host host) {
+        return "host  "
+                + host.name()
+                + "\nCHAP  "
+                + chap(host.chap())
+                + (host.nqns() == null || host.nqns().isEmpty()
+                        ? ""
+                        : "\nNVMe  " + String.join(", ", host.nqns()))
+                + nvmeKeys(host)
+                + "\n\n"
+                + mappings(host.mappings());
+    }
+
+    private static String nvmeKeys(HostSchemas.Host host) {
+        List<String> keys = new ArrayList<>();
+        if (host.dhchap() != null && host.dhchap() != HostSchemas.Chap.NONE) {
+            keys.add(chap(host.dhchap()) + " DH-HMAC-CHAP");
+        }
+        if (Boolean.TRUE.equals(host.tls())) {
+            keys.add("TLS");
+        }
+        return keys.isEmpty() ? "" : "\nkeys  " + String.join(", ", keys);
+    }
+
+    private static String chap(HostSchemas.@Nullable Chap chap) {
+        return switch (chap) {
+            case null -> "unknown";
+            case NONE -> "none";
+            case ONE_WAY -> "one-way";
+            case MUTUAL -> "mutual";
+        };
+    }
+
+    static String word(ClusterSchemas.@Nullable Health health) {
+        return health == null ? "unknown" : health.name().toLowerCase(Locale.ROOT);
+    }
+}

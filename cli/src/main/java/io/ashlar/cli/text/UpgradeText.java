@@ -1,0 +1,93 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.UpgradeSchemas;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Software and format versions as text. */
+public final class UpgradeText {
+    private UpgradeText() {}
+
+    /** The lines of {@code ashlar status}: the active version, then the nodes of each build. */
+    static String summary(ClusterSchemas.Status status) {
+        UpgradeSchemas.Formats formats = status.formats();
+        if (formats == null) {
+            return "";
+        }
+        Map<String, List<Integer>> byBuild = new LinkedHashMap<>();
+        for (NodeSchemas.Node node : status.nodes()) {
+            UpgradeSchemas.Build build = node.build();
+            String name =
+                    build == null
+                            ? "an earlier release"
+                            : "Ashlar " + build.software() + " (supports " + range(build) + ")";
+            byBuild.computeIfAbsent(name, _ -> new ArrayList<>()).add(node.id());
+        }
+        StringBuilder text = new StringBuilder(active(formats));
+        byBuild.forEach(
+                (name, ids) -> text.append("          " + name + " on " + nodes(ids) + "\n"));
+        return text.toString();
+    }
+
+    public static String status(UpgradeSchemas.Upgrade upgrade) {
+        Table table = new Table("NODE", "STATE", "SOFTWARE", "FORMATS");
+        for (UpgradeSchemas.NodeBuild node : upgrade.nodes()) {
+            UpgradeSchemas.Build build = node.build();
+            table.row(
+                    node.node(),
+                    node.up() ? "up" : "down",
+                    build == null ? "-" : build.software(),
+                    build == null ? "-" : range(build));
+        }
+        return active(upgrade.formats()) + "upgrade   " + phase(upgrade) + "\n\n" + table.render();
+    }
+
+    public static String finalized(UpgradeSchemas.Finalized done) {
+        return "format version "
+                + done.active()
+                + (done.active() == done.previous() ? " was active already\n" : " is now active\n");
+    }
+
+    private static String phase(UpgradeSchemas.Upgrade upgrade) {
+        String newest = "format version " + upgrade.newestFormat();
+        return switch (upgrade.phase()) {
+            case CURRENT -> "none in progress";
+            case MIXED ->
+                    upgrade.lacking().isEmpty()
+                            ? "in progress: the nodes run different software"
+                            : "in progress: "
+                                    + newest
+                                    + " is missing on "
+                                    + nodes(upgrade.lacking());
+            case READY_TO_FINALIZE ->
+                    "all nodes support " + newest + "; 'ashlar upgrade finalize' activates it";
+        };
+    }
+
+    private static String active(UpgradeSchemas.Formats formats) {
+        return "formats   version %s (wire %s, state %s, device %s)"
+                        .formatted(
+                                formats.version(),
+                                formats.wire(),
+                                formats.state(),
+                                formats.device())
+                + "\n";
+    }
+
+    private static String range(UpgradeSchemas.Build build) {
+        return build.oldestFormat() == build.newestFormat()
+                ? Integer.toString(build.newestFormat())
+                : build.oldestFormat() + " to " + build.newestFormat();
+    }
+
+    private static String nodes(List<Integer> ids) {
+        return ids.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", ", ids.size() == 1 ? "node " : "nodes ", ""));
+    }
+}

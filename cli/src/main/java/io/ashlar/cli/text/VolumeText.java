@@ -1,0 +1,95 @@
+package io.ashlar.cli.text;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.common.ByteSize;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Formats labels, snapshots, schedules and the trash. */
+public final class VolumeText {
+    /** The most hosts and groups that a prompt names. */
+    private static final int NAMED_MAX = 8;
+
+    private VolumeText() {}
+
+    /** {@code key=value} with blanks between; a dash if there are none. */
+    public static String labels(VolumeSchemas.Volume volume) {
+        return volume.labels() == null ? "-" : labels(volume.labels());
+    }
+
+    private static String labels(Map<String, String> labels) {
+        return labels.isEmpty()
+                ? "-"
+                : labels.entrySet().stream()
+                        .map(label -> label.getKey() + "=" + label.getValue())
+                        .collect(Collectors.joining(" "));
+    }
+
+    /** The clause "; it is mapped to ..."; empty if the volume is not mapped. */
+    public static String seenBy(VolumeSchemas.Volume volume) {
+        TreeSet<String> who = new TreeSet<>();
+        if (volume.anyHostLun() != null) {
+            who.add("every host");
+        }
+        for (HostSchemas.Mapping mapping : volume.mappings()) {
+            who.add(
+                    mapping.group() == null
+                            ? "host " + mapping.host()
+                            : "host group " + mapping.group());
+        }
+        if (who.isEmpty()) {
+            return "";
+        }
+        String named = who.stream().limit(NAMED_MAX).collect(Collectors.joining(", "));
+        int more = who.size() - NAMED_MAX;
+        return "; it is mapped to " + named + (more > 0 ? " and " + more + " more" : "");
+    }
+
+    public static String snapshots(List<SnapshotSchemas.Snapshot> snapshots) {
+        Table table = new Table("SNAPSHOT", "SIZE", "OWN", "TAKEN", "PROTECTED", "CLONES");
+        for (SnapshotSchemas.Snapshot snapshot : snapshots) {
+            table.row(
+                    snapshot.volume() + "@" + snapshot.name(),
+                    ByteSize.format(snapshot.bytes()),
+                    snapshot.ownBytes() == null ? "-" : ByteSize.format(snapshot.ownBytes()),
+                    snapshot.created(),
+                    snapshot.isProtected() ? "yes" : "no",
+                    snapshot.clones().isEmpty() ? "-" : String.join(" ", snapshot.clones()));
+        }
+        return table.render();
+    }
+
+    public static String schedules(List<SnapshotSchemas.Schedule> schedules) {
+        Table table = new Table("SCHEDULE", "VOLUMES", "EVERY", "AT", "KEEPS", "NEXT");
+        for (SnapshotSchemas.Schedule schedule : schedules) {
+            table.row(
+                    schedule.name(),
+                    schedule.volumes().isEmpty() ? "-" : String.join(" ", schedule.volumes()),
+                    TimeSpan.format(schedule.everySeconds()),
+                    "+" + TimeSpan.format(schedule.atSeconds()),
+                    schedule.keep(),
+                    schedule.next());
+        }
+        return table.render();
+    }
+
+    public static String trash(List<VolumeSchemas.TrashedVolume> volumes) {
+        Table table = new Table("ID", "VOLUME", "SIZE", "POOL", "LABELS", "DELETED", "KEPT UNTIL");
+        for (VolumeSchemas.TrashedVolume volume : volumes) {
+            table.row(
+                    volume.id(),
+                    volume.name(),
+                    ByteSize.format(volume.bytes()),
+                    volume.pool(),
+                    labels(volume.labels()),
+                    volume.deleted(),
+                    volume.until());
+        }
+        return table.render();
+    }
+}

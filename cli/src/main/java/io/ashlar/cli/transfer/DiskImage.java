@@ -1,0 +1,268 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.cli.common.CliException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Extracts the disk contents from an import source that is an image or a container. A format that
+ * the CLI cannot read is rejected with a command line that converts it and works as printed.
+ */
+final class DiskImage {
+    private static final String OR_PLAIN = "; to import these bytes as raw data, add --plain";
+
+    private static final Duration SCAN_MAX = Duration.ofSeconds(5);
+    private static final int PIECE_BYTES = 1 << 20;
+
+    private final String name;
+    private final @Nullable Path file;
+    private final byte[] start;
+    private final byte[] end;
+    private final long bytes;
+    private final TypedCommand typed;
+    private final PrintWriter err;
+
+    /**
+     * @param name for messages
+     * @param file null for standard input
+     * @param bytes the file's size; {@link RawSource#UNKNOWN} for a pipe
+     * @param start the first bytes
+     * @param end the last bytes, if available
+     * @param typed the user's command line
+     * @param err for notices
+     */
+    DiskImage(
+            String name,
+            @Nullable Path file,
+            long bytes,
+            byte[] start,
+            byte[] end,
+            TypedCommand typed,
+            PrintWriter err) {
+        this.name = name;
+        this.file = file;
+        this.bytes = bytes;
+        this.start = start;
+        this.end = end;
+        this.typed = typed;
+        this.err = err;
+    }
+
+    /**
+     * The disk's contents; null if the source is already raw.
+     *
+     * @param all the source, from its first byte
+     * @throws CliException with instructions, if it must be unpacked first
+     */
+    @Nullable RawSource disk(InputStream all) throws IOException {
+        ImageKind kind = ImageKind.of(start, end);
+        if (kind == null) {
+            VhdFooter footer = VhdFooter.atEndOf(end);
+            return footer == null || file == null ? null : fixedVhd(footer, file, all);
+        }
+        if (kind.extraction() == ImageKind.Extraction.FILTER) {
+            throw compressed(kind);
+        }
+        if (kind.extraction() == ImageKind.Extraction.NONE) {
+            throw CliException.failed(
+                    name
+                            + " is "
+                            + kind.description()
+                            + ", not a disk; import the disk files that it names"
+                            + OR_PLAIN);
+        }
+        if (file == null || bytes == RawSource.UNKNOWN) {
+            throw CliException.failed(
+                    name
+                            + " is "
+                            + kind.description()
+                            + ", which cannot be read from a pipe; write it to a file, and import"
+                            + " that"
+                            + OR_PLAIN);
+        }
+        if (kind.extraction() == ImageKind.Extraction.ARCHIVE) {
+            throw CliException.failed(
+                    name
+                            + " is "
+                            + kind.description()
+                            + ", not a disk; unpack it, and import the disk that is in it: "
+                            + kind.program()
+                            + " "
+                            + TypedCommand.quote(file.toString())
+                            + OR_PLAIN);
+        }
+        return byQemu(kind, file);
+    }
+
+    // ---- images
+
+    /** A fixed VHD is raw data plus a footer. */
+    private RawSource fixedVhd(VhdFooter footer, Path image, InputStream all)
+            throws IOException {
+        if (footer.type() != VhdFooter.FIXED
+                || footer.bytes() <= 0
+                || footer.bytes() >= bytes - VhdFooter.BYTES / 2) {
+            throw CliException.failed(
+                    name
+                            + " has a VHD footer, but its beginning is missing; copy it again"
+                            + OR_PLAIN);
+        }
+        tell("a fixed VHD image; its footer is left out" + OR_PLAIN);
+        return new RawSource(
+                name,
+                footer.bytes(),
+                RawSource.fingerprint(start, image),
+                () -> new FirstBytes(all, footer.bytes()));
+    }
+
+    /** Converts the image with qemu-img, through a temporary file. */
+    private RawSource byQemu(ImageKind kind, Path image) throws IOException {
+        VhdFooter footer = VhdFooter.of(start);
+        if (footer != null && footer.type() == VhdFooter.DIFFERENCING) {
+            throw CliException.failed(
+                    name
+                            + " is a differencing VHD image, which has only what differs from its"
+                            + " parent; merge them where it was made (Merge-VHD of Hyper-V), and"
+                            + " import the result");
+        }
+        QemuImg.check(
+                name + " is " + kind.description() + ", which is read by", "import its plain contents");
+        long diskBytes = QemuImg.diskBytes(image, kind.program());
+        tell(kind.description() + ", which qemu-img unpacks" + OR_PLAIN);
+        return new RawSource(
+                name,
+                diskBytes,
+                RawSource.fingerprint(start, image),
+                () -> {
+                    Path raw = besides(image);
+                    raw.toFile().deleteOnExit();
+                    QemuImg.toRaw(image, kind.program(), raw);
+                    InputStream in = Files.newInputStream(raw);
+                    Files.delete(raw); // the data stays readable until the stream is closed
+                    return in;
+                });
+    }
+
+    private void tell(String what) {
+        err.println("ashlar: " + name + " is " + what);
+        err.flush();
+    }
+
+    /** Prefers the image's directory, which is likely to have enough space. */
+    private static Path besides(Path image) throws IOException {
+        Path directory = image.toAbsolutePath().getParent();
+        return directory != null && Files.isWritable(directory)
+                ? Files.createTempFile(directory, ".ashlar-", ".raw")
+                : Files.createTempFile("ashlar-", ".raw");
+    }
+
+    // ---- compressed files
+
+    private CliException compressed(ImageKind kind) {
+        String unpack =
+                kind.program() + (file == null ? "" : " " + TypedCommand.quote(file.toString()));
+        String missing = "";
+        ImageKind inner = null;
+        if (file != null && bytes != RawSource.UNKNOWN) {
+            try {
+                inner = kindInside(kind.program(), file);
+            } catch (IOException e) {
+                missing =
+                        " (needs " + kind.program().split(" ", -1)[0] + ", which is missing here)";
+            }
+        }
+        String how;
+        if (inner == ImageKind.TAR) {
+            how =
+                    "not a disk; unpack it, and import the disk that is in it: "
+                            + unpack
+                            + " | tar -xvkf -";
+        } else if (inner != null && file != null) {
+            Path unpacked = QemuImg.fresh(file);
+            how =
+                    "and has "
+                            + inner.description()
+                            + " in it; unpack that first: "
+                            + unpack
+                            + " > "
+                            + TypedCommand.quote(unpacked.toString())
+                            + " && "
+                            + typed.with(unpacked.toString());
+        } else {
+            boolean hasSize = file == null || typed.hasSize();
+            how =
+                    "so unpack it on its way: "
+                            + unpack
+                            + " | "
+                            + typed.with("-")
+                            + (hasSize ? "" : " --size \"$(" + unpack + " | wc -c)\"");
+        }
+        return CliException.failed(name + " is " + kind.description() + ", " + how + missing + OR_PLAIN);
+    }
+
+    /** The kind of image in a compressed file; null for raw data. */
+    private static @Nullable ImageKind kindInside(String program, Path file) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program.split(" ", -1)));
+        command.add(file.toString());
+        Process process =
+                new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        try (InputStream in = process.getInputStream()) {
+            ImageKind kind = ImageKind.of(in.readNBytes(VhdFooter.BYTES), new byte[0]);
+            return kind == null && isFixedVhd(in, file) ? ImageKind.VHD : kind;
+        } finally {
+            process.destroy();
+        }
+    }
+
+    /**
+     * A fixed VHD is only recognizable by its footer. If the scan takes too long, the file name
+     * decides.
+     */
+    private static boolean isFixedVhd(InputStream in, Path file) throws IOException {
+        long deadline = System.nanoTime() + SCAN_MAX.toNanos();
+        byte[] end = new byte[0];
+        for (byte[] piece = in.readNBytes(PIECE_BYTES);
+                piece.length > 0;
+                piece = in.readNBytes(PIECE_BYTES)) {
+            if (System.nanoTime() - deadline > 0) {
+                return file.toString().matches("(?i).*\\.vhd\\.\\w+");
+            }
+            end = Import.lastOf(end, piece);
+        }
+        return VhdFooter.atEndOf(end) != null;
+    }
+
+    /** Limits a stream to its first bytes. */
+    private static final class FirstBytes extends FilterInputStream {
+        private long left;
+
+        FirstBytes(InputStream in, long bytes) {
+            super(in);
+            this.left = bytes;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            if (left == 0) {
+                return -1;
+            }
+            int read = super.read(target, offset, (int) Math.min(length, left));
+            left -= Math.max(read, 0);
+            return read;
+        }
+    }
+}

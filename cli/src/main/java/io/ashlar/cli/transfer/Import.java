@@ -1,0 +1,475 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Reason;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.common.stream.StreamHeader;
+import io.ashlar.common.stream.StreamReader;
+import io.ashlar.common.stream.StreamRecord;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * One import. The cluster hides the data until the end; this class verifies the stream, and
+ * finishes the import only if it is valid. An invalid file cancels the import; a broken pipe or
+ * network leaves it for {@code --resume}.
+ */
+final class Import {
+    /**
+     * The import's options.
+     *
+     * @param pool of a new volume; null for the default
+     * @param bytes size of a new volume; null for the file's size
+     * @param encrypted whether to encrypt the volume; null to follow the stream
+     * @param isPlain whether to treat the input as raw even if it looks like an image or a stream
+     * @param isZeroRest whether a pipe may end early, leaving zeros
+     * @param typed the user's command line, for remedies
+     */
+    record Wanted(
+            String volume,
+            @Nullable String pool,
+            @Nullable Long bytes,
+            boolean resume,
+            @Nullable Boolean encrypted,
+            boolean isPlain,
+            boolean isZeroRest,
+            TypedCommand typed) {}
+
+    /**
+     * The result of an import or its dry run.
+     *
+     * @param answer the API response
+     * @param text its summary
+     */
+    record Result(JsonNode answer, String text) {}
+
+    private final ApiClient client;
+    private final RetryingClient retrying;
+    private final PrintWriter err;
+    private final Confirmation confirmation;
+    private final Wanted wanted;
+    private final String path;
+
+    Import(ApiClient client, PrintWriter err, Confirmation confirmation, Wanted wanted) {
+        this.client = client;
+        this.retrying = new RetryingClient(client);
+        this.err = err;
+        this.confirmation = confirmation;
+        this.wanted = wanted;
+        this.path = "/v1/volumes/" + ApiClient.segment(wanted.volume()) + "/import";
+    }
+
+    Result fromFile(Path file) {
+        try {
+            long bytes = RawSource.bytesOf(file);
+            if (!Files.isReadable(file)) {
+                throw new AccessDeniedException(file.toString());
+            }
+            // Unlike a channel's stream, this one also reads named pipes.
+            try (InputStream in = new FileInputStream(file.toFile())) {
+                return from(in, file.toString(), bytes, file);
+            }
+        } catch (IOException e) {
+            throw CliException.failed("cannot read " + file + ": " + Reason.of(e));
+        }
+    }
+
+    Result fromPipe(InputStream in) {
+        try {
+            return from(in, "standard input", RawSource.UNKNOWN, null);
+        } catch (IOException e) {
+            throw CliException.failed("cannot read standard input: " + Reason.of(e));
+        }
+    }
+
+    /**
+     * @param bytes the input's size, if known
+     * @param file null for standard input
+     */
+    private Result from(InputStream in, String name, long bytes, @Nullable Path file)
+            throws IOException {
+        byte[] start = in.readNBytes(RawSource.START_BYTES);
+        InputStream all =
+                new BufferedInputStream(
+                        new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
+        if (StreamReader.isStream(start) && !wanted.isPlain()) {
+            return fromStream(all, name, bytes == RawSource.UNKNOWN);
+        }
+        if (!wanted.isPlain()) {
+            byte[] end = file == null ? new byte[0] : RawSource.endOf(file, bytes);
+            var image = new DiskImage(name, file, bytes, start, end, wanted.typed(), err);
+            RawSource disk = image.disk(all);
+            if (disk != null) {
+                return fromRaw(disk);
+            }
+        }
+        String print = file == null ? RawSource.fingerprint(start) : RawSource.fingerprint(start, file);
+        RawSource contents = new RawSource(name, bytes, print, () -> all);
+        if (start.length < RawSource.START_BYTES) {
+            checkLength(contents, start.length); // before a volume is created
+        }
+        return fromRaw(contents);
+    }
+
+    // ---- streams
+
+    private Result fromStream(InputStream in, String name, boolean isPipe) throws IOException {
+        StreamReader reader;
+        try {
+            reader = StreamReader.open(in);
+        } catch (WireFormatException | EOFException e) {
+            throw refused(name, e);
+        }
+        StreamHeader header = reader.header();
+        header.key().ifPresent(sealed -> reader.unseal(StreamKeys.open(client, sealed)));
+        // A volume that was encrypted at the source is encrypted here too.
+        Boolean encrypted = wanted.encrypted();
+        if (encrypted == null && header.key().isPresent()) {
+            encrypted = true;
+        }
+        var request =
+                new SnapshotSchemas.BeginImport(
+                        streamId(header),
+                        header.volumeBytes(),
+                        header.logicalBlockBytes(),
+                        wanted.pool(),
+                        header.base().map(StreamHeader.Snapshot::id).orElse(null),
+                        header.snapshot().name(),
+                        wanted.resume(),
+                        encrypted);
+        if (confirmation.isDryRun()) {
+            return tried(request);
+        }
+        if (header.base().isPresent()) {
+            askForHosts();
+        }
+        SnapshotSchemas.Import begun = begin(request);
+        Thread atEnd = tellAtEnd();
+        Progress progress = new Progress(err, begun.position(), header.volumeBytes());
+        try (VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
+            boolean isOver = false;
+            while (!isOver) {
+                switch (reader.next()) {
+                    case StreamRecord.Data data -> writer.data(data.offset(), data.data());
+                    case StreamRecord.Zeros zeros -> writer.zeros(zeros.offset(), zeros.length());
+                    case StreamRecord.End _ -> isOver = true;
+                }
+            }
+            if (in.read() >= 0) {
+                throw new WireFormatException("there is data after its end");
+            }
+            writer.finish();
+        } catch (EOFException e) {
+            progress.end();
+            if (isPipe) {
+                printResumeHint();
+                throw CliException.failed(
+                        "the stream is truncated; none of it was applied to volume "
+                                + wanted.volume());
+            }
+            cancel();
+            throw refused(name, e);
+        } catch (WireFormatException e) {
+            progress.end();
+            cancel();
+            throw refused(name, e);
+        } catch (CliException e) {
+            progress.end();
+            printResumeHint();
+            throw e;
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(atEnd);
+        }
+        return finish(
+                new SnapshotSchemas.FinishImport(
+                        begun.stream(), header.snapshot().name(), header.snapshot().id()),
+                name,
+                progress.end());
+    }
+
+    /**
+     * Derived from the snapshot ids, so that an interrupted import can resume from a new export of
+     * the same snapshot.
+     */
+    private static UUID streamId(StreamHeader header) {
+        String contents =
+                header.snapshot().id()
+                        + "/"
+                        + header.base().map(base -> base.id().toString()).orElse("");
+        return UUID.nameUUIDFromBytes(contents.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static CliException refused(String name, Exception why) {
+        return CliException.failed(
+                name + " is refused, and nothing was changed: " + why.getMessage());
+    }
+
+    // ---- raw data
+
+    private Result fromRaw(RawSource contents) throws IOException {
+        Long bytes =
+                wanted.bytes() != null
+                        ? wanted.bytes()
+                        : contents.bytes() < 0 ? null : (Long) contents.bytes();
+        if (bytes == null) {
+            throw CliException.failed(
+                    contents.name() + " does not tell how large the volume is to be; add --size");
+        }
+        long whole = (bytes + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES * Sizes.BLOCK_BYTES;
+        if (contents.bytes() > whole) {
+            throw CliException.failed(contents.name() + " is refused: " + tooLong(whole));
+        }
+        UUID stream =
+                UUID.nameUUIDFromBytes(
+                        ("raw/" + whole + "/" + contents.fingerprint()).getBytes(StandardCharsets.UTF_8));
+        var request =
+                new SnapshotSchemas.BeginImport(
+                        stream,
+                        whole,
+                        null,
+                        wanted.pool(),
+                        null,
+                        null,
+                        wanted.resume(),
+                        wanted.encrypted());
+        if (confirmation.isDryRun()) {
+            return tried(request);
+        }
+        SnapshotSchemas.Import begun = begin(request);
+        Thread atEnd = tellAtEnd();
+        Progress progress = new Progress(err, begun.position(), whole);
+        try (InputStream in = open(contents, begun);
+                VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
+            long came = copy(in, writer, begun.position(), contents, whole);
+            writer.finish();
+            checkLength(contents, came);
+        } catch (WireFormatException e) {
+            progress.end();
+            cancel();
+            throw refused(contents.name(), e);
+        } catch (CliException | IOException e) {
+            progress.end();
+            printResumeHint();
+            throw e;
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(atEnd);
+        }
+        return finish(
+                new SnapshotSchemas.FinishImport(begun.stream(), null, null),
+                contents.name(),
+                progress.end());
+    }
+
+    /** An unreadable source cancels a new import, so that no partial volume remains. */
+    private static InputStream open(RawSource contents, SnapshotSchemas.Import begun)
+            throws IOException {
+        try {
+            return contents.opener().open();
+        } catch (IOException e) {
+            if (begun.position() > 0) {
+                throw e;
+            }
+            throw new WireFormatException("it cannot be read: " + Reason.of(e));
+        }
+    }
+
+    /** Detects truncation: a pipe can end early, and a file can shrink during the import. */
+    private void checkLength(RawSource contents, long came) {
+        if (contents.bytes() != RawSource.UNKNOWN && came < contents.bytes()) {
+            throw CliException.failed(
+                    "%s ended after %s of its %s bytes; import it when nothing changes it"
+                            .formatted(contents.name(), came, contents.bytes()));
+        }
+        Long wished = wanted.bytes();
+        if (wished != null && came < wished && contents.bytes() < 0 && !wanted.isZeroRest()) {
+            throw CliException.failed(
+                    "%s ended after %s bytes, and --size says %s, so it is truncated; send all"
+                                    .formatted(contents.name(), came, wished)
+                            + " of it again, or add --zero-rest if that was all");
+        }
+    }
+
+    private static String tooLong(long end) {
+        return "it has more than the "
+                + end
+                + " bytes that the volume is to have; give a larger --size";
+    }
+
+    /**
+     * Writes the input from an offset on.
+     *
+     * @return the total bytes read, including those before the offset
+     * @throws WireFormatException if the input is too long, or its end shows that it is not raw
+     *     data
+     */
+    private long copy(
+            InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
+            throws IOException {
+        long came = 0;
+        byte[] last = new byte[0];
+        while (true) {
+            int most =
+                    came < start
+                            ? (int) Math.min(Sizes.PAYLOAD_BYTES_MAX, start - came)
+                            : Sizes.PAYLOAD_BYTES_MAX;
+            byte[] piece = in.readNBytes(most);
+            if (piece.length == 0) {
+                checkEnd(contents, last);
+                return came;
+            }
+            last = lastOf(last, piece);
+            long position = came;
+            came += piece.length;
+            if (position < start) {
+                continue; // already imported
+            }
+            int blocks = (piece.length + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES;
+            if (position + (long) blocks * Sizes.BLOCK_BYTES > end) {
+                if (in.read() < 0) {
+                    checkEnd(contents, last);
+                }
+                throw new WireFormatException(tooLong(end));
+            }
+            Payload data = Payload.of(Arrays.copyOf(piece, blocks * Sizes.BLOCK_BYTES));
+            if (!data.isZero()) {
+                writer.data(position, data);
+            } else if (wanted.resume()) {
+                writer.zeros(position, data.length()); // a new volume reads as zeros anyway
+            }
+        }
+    }
+
+    static byte[] lastOf(byte[] before, byte[] piece) {
+        byte[] both = Arrays.copyOf(before, before.length + piece.length);
+        System.arraycopy(piece, 0, both, before.length, piece.length);
+        return Arrays.copyOfRange(both, Math.max(0, both.length - VhdFooter.BYTES), both.length);
+    }
+
+    /** A fixed VHD from a pipe is only recognizable at its end. */
+    private void checkEnd(RawSource contents, byte[] last) throws WireFormatException {
+        if (contents.bytes() == RawSource.UNKNOWN
+                && !wanted.isPlain()
+                && VhdFooter.atEndOf(last) != null) {
+            throw new WireFormatException(
+                    "it is a fixed VHD image, which cannot be read from a pipe; write it to a"
+                            + " file, and import that, or add --plain to import these bytes as"
+                            + " raw data");
+        }
+    }
+
+    // ---- the volume
+
+    /** A dry run: checks the start of the import, not its data. */
+    private Result tried(SnapshotSchemas.BeginImport request) {
+        JsonNode answer = client.change("POST", path + "?dryRun=true", request);
+        String what =
+                request.base() == null
+                        ? "make volume " + wanted.volume()
+                        : "keep hosts from using volume "
+                                + wanted.volume()
+                                + ", and bring it up to snapshot "
+                                + request.snapshot();
+        return new Result(answer, Confirmation.would(new Confirmation.Action(what, false)));
+    }
+
+    /**
+     * Asks for confirmation if the volume is mapped, because its hosts get errors during the
+     * import.
+     */
+    private void askForHosts() {
+        String shown = "/v1/volumes/" + ApiClient.segment(wanted.volume());
+        VolumeSchemas.Volume volume = client.get(shown, VolumeSchemas.Volume.class);
+        boolean isSeen = volume.anyHostLun() != null || !volume.mappings().isEmpty();
+        if (isSeen && volume.imported() == null) {
+            String hosts =
+                    volume.anyHostLun() != null
+                            ? "any host"
+                            : volume.mappings().stream()
+                                    .map(HostSchemas.Mapping::host)
+                                    .collect(Collectors.joining(", "));
+            String what =
+                    "keep the hosts of volume %s (%s) from using it until the import is over"
+                            .formatted(wanted.volume(), hosts);
+            confirmation.confirm(new Confirmation.Action(what, true));
+        }
+    }
+
+    /** Repeats the request until the volume is ready; an increment's base is compared first. */
+    private SnapshotSchemas.Import begin(SnapshotSchemas.BeginImport first) {
+        SnapshotSchemas.BeginImport request = first;
+        while (true) {
+            SnapshotSchemas.Import begun =
+                    Views.of(client.change("POST", path, request), SnapshotSchemas.Import.class);
+            if (begun.isReady()) {
+                return begun;
+            }
+            request =
+                    new SnapshotSchemas.BeginImport(
+                            first.stream(),
+                            first.bytes(),
+                            first.logicalBlockBytes(),
+                            first.pool(),
+                            first.base(),
+                            first.snapshot(),
+                            true,
+                            first.encrypted());
+        }
+    }
+
+    private Result finish(SnapshotSchemas.FinishImport request, String name, String summary) {
+        return new Result(
+                client.change("POST", path + "/finish", request),
+                "volume %s has what %s brought: %s%n".formatted(wanted.volume(), name, summary));
+    }
+
+    private void cancel() {
+        try {
+            client.change("DELETE", path, null);
+        } catch (CliException e) {
+            printResumeHint();
+            throw e;
+        }
+    }
+
+    private Thread tellAtEnd() {
+        Thread atEnd = Thread.ofPlatform().unstarted(this::printResumeHint);
+        Runtime.getRuntime().addShutdownHook(atEnd);
+        return atEnd;
+    }
+
+    private void printResumeHint() {
+        err.println(
+                "ashlar: not finished, and no host can use volume "
+                        + wanted.volume()
+                        + " until it is; repeat the command with --resume to continue, or cancel"
+                        + " it with 'ashlar volume import --cancel "
+                        + wanted.volume()
+                        + "'");
+        err.flush();
+    }
+}

@@ -1,0 +1,169 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.common.ByteSize;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar volume import}. */
+@Command(
+        name = "import",
+        description = {
+            "Create a volume from a file, or update one with an incremental stream from 'ashlar"
+                    + " volume export --from'.",
+            "A stream that is corrupt, incomplete, or based on another snapshot changes nothing."
+                    + " No host can use the volume until the import ends, so the command asks for"
+                    + " confirmation if the volume is mapped.",
+            "Continue an interrupted import with --resume, or cancel it with --cancel VOLUME."
+        })
+public final class ImportCommand implements Runnable {
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Connection connection;
+
+    @Mixin
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private Confirmation confirmation;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description =
+                    "A stream, a raw disk image, a block device, or an image that qemu-img"
+                            + " supports (qcow2, VMDK, VHD, VHDX, VDI); '-' for standard input."
+                            + " With --cancel, the volume.")
+    private String file = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VOLUME",
+            description =
+                    "A new volume or, for an incremental stream, a volume that has its base"
+                            + " snapshot.")
+    private @Nullable String volume;
+
+    @Option(
+            names = "--pool",
+            paramLabel = "POOL",
+            description = "Pool of a new volume; default: default.")
+    private @Nullable String pool;
+
+    @Option(
+            names = {"-s", "--size"},
+            paramLabel = "SIZE",
+            description =
+                    "Size of a new volume, for example 10GiB; required for raw data from standard"
+                            + " input.")
+    private @Nullable String size;
+
+    @Option(
+            names = "--zero-rest",
+            description =
+                    "Allow raw data from standard input to be shorter than --size; the rest reads"
+                            + " as zeros. By default, short input is treated as truncated.")
+    private boolean zeroRest;
+
+    @Option(
+            names = "--plain",
+            description =
+                    "Import the bytes as raw data, even if they look like an image or a stream.")
+    private boolean plain;
+
+    @Option(
+            names = "--encrypted",
+            negatable = true,
+            description =
+                    "Encrypt the new volume at rest, as 'ashlar volume create' does; an existing"
+                            + " volume must already be encrypted. This is the default for an"
+                            + " encrypted stream.")
+    private @Nullable Boolean encrypted;
+
+    @Option(names = "--resume", description = "Resume an interrupted import.")
+    private boolean resume;
+
+    @Option(
+            names = "--cancel",
+            description =
+                    "Cancel an interrupted import. The volume reverts to its previous contents,"
+                            + " or is deleted if it was created for the import.")
+    private boolean cancel;
+
+    @Override
+    public void run() {
+        if (cancel != (volume == null)) {
+            throw connection.usage(
+                    cancel ? "--cancel takes the volume alone" : "name the volume after the file");
+        }
+        if (volume == null) {
+            cancelImport(file);
+            return;
+        }
+        var typed =
+                new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
+        var wanted =
+                new Import.Wanted(volume, pool, bytes(), resume, encrypted, plain, zeroRest, typed);
+        var job = new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
+        Import.Result result =
+                file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
+        connection.print(result.answer(), result::text);
+    }
+
+    private void cancelImport(String name) {
+        ApiClient client = connection.client();
+        String path = "/v1/volumes/" + ApiClient.segment(name);
+        VolumeSchemas.Volume seen = client.get(path, VolumeSchemas.Volume.class);
+        Long position = seen.imported();
+        if (position == null) {
+            throw CliException.failed(
+                    "nothing is being imported into volume "
+                            + name
+                            + "; 'ashlar volume show' shows imports");
+        }
+        // A volume that existed before the import has its base snapshot.
+        boolean isNew = client.get("/v1/snapshots?volume=" + ApiClient.segment(name)).isEmpty();
+        String what =
+                "cancel the import into volume %s, which has reached %s of %s%s"
+                        .formatted(
+                                name,
+                                ByteSize.format(position),
+                                ByteSize.format(seen.bytes()),
+                                isNew
+                                        ? ", and delete the volume, which was created for it"
+                                        : "; the volume reverts to its previous contents");
+        confirmation.change(
+                connection,
+                new Confirmation.Action(what, true),
+                "DELETE",
+                path + "/import",
+                null,
+                json ->
+                        "the import into volume "
+                                + name
+                                + (isNew
+                                        ? " is cancelled, and the volume is deleted\n"
+                                        : " is cancelled\n"));
+    }
+
+    private @Nullable Long bytes() {
+        try {
+            return size == null ? null : ByteSize.parse(size);
+        } catch (IllegalArgumentException e) {
+            throw connection.usage("--size: " + e.getMessage());
+        }
+    }
+}

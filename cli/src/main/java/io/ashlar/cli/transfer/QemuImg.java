@@ -1,0 +1,184 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.PrivateFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs {@code qemu-img} to read and write image formats. */
+final class QemuImg {
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    private QemuImg() {}
+
+    /**
+     * @param need the purpose, as in "qcow2 is written by"
+     * @param instead the alternative to suggest
+     * @throws CliException if it is not installed
+     */
+    static void check(String need, String instead) {
+        try {
+            run(List.of("qemu-img", "--version"));
+        } catch (IOException e) {
+            throw CliException.failed(
+                    need
+                            + " qemu-img, which does not run here ("
+                            + e.getMessage()
+                            + "); install it (Debian: qemu-utils), or "
+                            + instead);
+        }
+    }
+
+    /**
+     * The virtual size of an image, in bytes.
+     *
+     * @throws CliException if the image is encrypted, or references files other than adjacent VMDK
+     *     extents: its author could have named any file on this machine
+     */
+    static long diskBytes(Path image, String format) throws IOException {
+        List<String> command = new ArrayList<>(List.of("qemu-img", "info", "--output=json"));
+        command.addAll(source(image, format));
+        String told;
+        try {
+            told = run(command);
+        } catch (IOException e) {
+            if (!format.equals("vmdk")) {
+                throw e;
+            }
+            throw new IOException(
+                    e.getMessage() + "; if it consists of several files, put all of them beside it",
+                    e);
+        }
+        try {
+            return diskBytes(image, format, MAPPER.readTree(told));
+        } catch (JacksonException e) {
+            throw new IOException("qemu-img's description of it cannot be parsed", e);
+        }
+    }
+
+    static long diskBytes(Path image, String format, JsonNode told) {
+        JsonNode own = told.path("format-specific").path("data");
+        if (told.path("encrypted").asBoolean(false)) {
+            throw CliException.failed(
+                    image
+                            + " is encrypted; decrypt it first, with its passphrase in a file: "
+                            + decrypt(image, format)
+                            + "; and import that");
+        }
+        List<String> others = new ArrayList<>();
+        others.add(told.path("backing-filename").asString(""));
+        others.add(told.path("full-backing-filename").asString(""));
+        others.add(own.path("data-file").asString(""));
+        own.path("extents").forEach(part -> others.add(part.path("filename").asString("")));
+        for (String other : others) {
+            if (!other.isEmpty() && !other.equals(name(image)) && !isExtent(image, format, other)) {
+                throw CliException.failed(
+                        image
+                                + " is incomplete: it depends on the file "
+                                + other
+                                + "; if you trust both, merge them: qemu-img convert -f "
+                                + format
+                                + " -O qcow2 "
+                                + TypedCommand.quote(image.toString())
+                                + " "
+                                + TypedCommand.quote(fresh(image).toString())
+                                + "; and import that");
+            }
+        }
+        return told.path("virtual-size").asLong();
+    }
+
+    /** Whether a file is an extent of a multi-file VMDK image, judged by its name and directory. */
+    private static boolean isExtent(Path image, String format, String other) {
+        Path part = Path.of(other);
+        String name = String.valueOf(part.getFileName());
+        return format.equals("vmdk")
+                && (name.toLowerCase(Locale.ROOT).endsWith(".vmdk")
+                        || name.startsWith(image.getFileName() + "-"))
+                && Objects.equals(part.getParent(), image.toAbsolutePath().getParent())
+                && Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static String decrypt(Path image, String format) {
+        return "qemu-img convert --object secret,id=key,file=PASSPHRASE-FILE --image-opts "
+                + TypedCommand.quote(
+                        "driver="
+                                + format
+                                + ",encrypt.key-secret=key,file.filename="
+                                + image.toString().replace(",", ",,"))
+                + " -O qcow2 "
+                + TypedCommand.quote(fresh(image).toString());
+    }
+
+    /** An unused name next to a file, for its converted form. */
+    static Path fresh(Path file) {
+        String name = String.valueOf(file.getFileName());
+        int dot = name.lastIndexOf('.');
+        String stem = dot > 0 ? name.substring(0, dot) : name + ".unpacked";
+        Path fresh = file.resolveSibling(stem);
+        for (int number = 2; Files.exists(fresh); number++) {
+            fresh = file.resolveSibling(stem + "-" + number);
+        }
+        return fresh;
+    }
+
+    /** Converts an image to raw data in an existing file. */
+    static void toRaw(Path image, String format, Path raw) throws IOException {
+        List<String> command = new ArrayList<>(List.of("qemu-img", "convert"));
+        command.addAll(source(image, format));
+        command.addAll(List.of("-O", "raw", name(raw)));
+        run(command);
+    }
+
+    /**
+     * The arguments that name an image. For some VHD creators qemu-img would derive the size from
+     * the geometry, and truncate the disk.
+     */
+    private static List<String> source(Path image, String format) {
+        return format.equals("vpc")
+                ? List.of(
+                        "--image-opts",
+                        "driver=vpc,force_size_calc=current_size,file.filename="
+                                + name(image).replace(",", ",,"))
+                : List.of("-f", format, name(image));
+    }
+
+    static void toQcow2(Path raw, Path file) throws IOException {
+        Path fresh = file.resolveSibling(file.getFileName() + ".qcow2-part");
+        PrivateFile.create(fresh).close();
+        run(List.of("qemu-img", "convert", "-f", "raw", "-O", "qcow2", name(raw), name(fresh)));
+        PrivateFile.name(fresh, file);
+    }
+
+    /** An absolute path, so that qemu-img does not parse a colon as a protocol prefix. */
+    private static String name(Path file) {
+        return file.toAbsolutePath().toString();
+    }
+
+    /** Returns the command's output. */
+    private static String run(List<String> command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        try {
+            if (process.waitFor() != 0) {
+                throw new IOException(String.join(" ", command) + ": " + said.strip());
+            }
+            return said;
+        } catch (InterruptedException e) {
+            process.destroy();
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+}

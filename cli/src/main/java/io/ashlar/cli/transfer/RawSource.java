@@ -1,0 +1,88 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.cli.common.CliException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * The raw disk data of an import.
+ *
+ * @param name for messages
+ * @param bytes its size; {@link #UNKNOWN} for a pipe
+ * @param fingerprint a fingerprint that identifies it on a resume
+ * @param opener opens it at the first byte
+ */
+record RawSource(String name, long bytes, String fingerprint, Opener opener) {
+    static final long UNKNOWN = -1;
+
+    /** The fingerprint covers this many leading bytes. */
+    static final int START_BYTES = 1 << 20;
+
+    private static final int KIND_MASK = 0xF000;
+    private static final int KIND_BLOCK_DEVICE = 0x6000;
+
+    interface Opener {
+        InputStream open() throws IOException;
+    }
+
+    /** The size of a file or block device; {@link #UNKNOWN} for anything else. */
+    static long bytesOf(Path file) throws IOException {
+        BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
+        if (seen.isRegularFile()) {
+            return seen.size();
+        }
+        if (seen.isDirectory()) {
+            throw CliException.failed(
+                    file + " is a directory; name a file, a block device, or '-'");
+        }
+        int mode = (int) Files.getAttribute(file, "unix:mode");
+        if ((mode & KIND_MASK) != KIND_BLOCK_DEVICE) {
+            return UNKNOWN;
+        }
+        try (FileChannel device = FileChannel.open(file)) {
+            return device.size();
+        }
+    }
+
+    /**
+     * The last bytes of a file or device, enough for an image footer; none if the size is unknown.
+     */
+    static byte[] endOf(Path file, long bytes) throws IOException {
+        if (bytes <= 0) {
+            return new byte[0];
+        }
+        int length = (int) Math.min(VhdFooter.BYTES, bytes);
+        ByteBuffer end = ByteBuffer.allocate(length);
+        try (FileChannel channel = FileChannel.open(file)) {
+            while (end.hasRemaining() && channel.read(end, bytes - length + end.position()) > 0) {}
+        }
+        return Arrays.copyOf(end.array(), end.position());
+    }
+
+    /**
+     * A fingerprint of the leading bytes and, for a regular file, its size and modification time.
+     */
+    static String fingerprint(byte[] start, Path file) throws IOException {
+        BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
+        return seen.isRegularFile()
+                ? fingerprint(start) + "/" + seen.size() + "/" + seen.lastModifiedTime().toInstant()
+                : fingerprint(start);
+    }
+
+    static String fingerprint(byte[] start) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(start));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JDK has SHA-256
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.Payload;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Writes imported data with several requests in flight, and records its progress in the cluster. It
+ * skips what was written before an interruption. Not thread-safe.
+ */
+final class VolumeWriter implements AutoCloseable {
+    private static final int PIECES = 8;
+    private static final Duration NOTE = Duration.ofSeconds(5);
+
+    /** Maximum bytes to zero per request. */
+    private static final long ZEROS_MAX = 1L << 30;
+
+    private record Piece(long end, long bytes, Future<?> written) {}
+
+    private final RetryingClient client;
+    private final String path;
+    private final String stream;
+    private final long start;
+    private final Progress progress;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Deque<Piece> ahead = new ArrayDeque<>();
+
+    /** Progress is recorded after the first piece, so that short imports show it too. */
+    private long notedNanos = System.nanoTime() - NOTE.toNanos();
+
+    VolumeWriter(
+            RetryingClient client, String path, SnapshotSchemas.Import begun, Progress progress) {
+        this.client = client;
+        this.path = path;
+        this.stream = "?stream=" + begun.stream();
+        this.start = begun.position();
+        this.progress = progress;
+    }
+
+    void data(long offset, Payload data) {
+        submit(
+                offset,
+                data.length(),
+                data.length(),
+                () -> client.write(path + "/data" + stream + "&offset=" + offset, data));
+    }
+
+    void zeros(long offset, long length) {
+        for (long at = offset; at < offset + length; at += ZEROS_MAX) {
+            long from = at;
+            long bytes = Math.min(ZEROS_MAX, offset + length - at);
+            submit(
+                    from,
+                    bytes,
+                    0,
+                    () ->
+                            client.put(
+                                    path
+                                            + "/data"
+                                            + stream
+                                            + "&offset="
+                                            + from
+                                            + "&length="
+                                            + bytes));
+        }
+    }
+
+    private void submit(long offset, long length, long moved, Runnable write) {
+        if (offset + length <= start) {
+            return;
+        }
+        if (ahead.size() >= PIECES) {
+            take();
+        }
+        ahead.add(new Piece(offset + length, moved, threads.submit(write)));
+    }
+
+    private void take() {
+        Piece piece = ahead.remove();
+        try {
+            piece.written().get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CliException.failed("interrupted");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof CliException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+        progress.at(piece.end(), piece.bytes());
+        if (System.nanoTime() - notedNanos > NOTE.toNanos()) {
+            notedNanos = System.nanoTime();
+            client.put(path + "/position" + stream + "&position=" + piece.end());
+        }
+    }
+
+    /** Returns when all data is on stable storage. */
+    void finish() {
+        while (!ahead.isEmpty()) {
+            take();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,48 @@
+package io.ashlar.node.api.access;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.metadata.state.AuditEntry;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.node.api.ApiRequest;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** Serves the recent audit entries; older ones are only in the nodes' logs. */
+public final class AuditHandler {
+    private static final int ENTRIES_DEFAULT = 100;
+
+    private final ControlAccess control;
+
+    public AuditHandler(ControlAccess control) {
+        this.control = control;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/audit", (r, p) -> ApiResponse.ok(list(r)));
+    }
+
+    /** The newest entries, in chronological order. */
+    List<ClusterSchemas.Audit> list(ApiRequest request) {
+        int limit = request.query("limit", 1, Limits.AUDIT_ENTRIES_MAX, ENTRIES_DEFAULT);
+        List<AuditEntry> all = control.current().administration().audit();
+        return all.subList(Math.max(0, all.size() - limit), all.size()).stream()
+                .map(AuditHandler::view)
+                .toList();
+    }
+
+    private static ClusterSchemas.Audit view(AuditEntry entry) {
+        return new ClusterSchemas.Audit(
+                entry.index(),
+                Instant.ofEpochMilli(entry.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+                entry.user().isEmpty() ? null : entry.user(),
+                entry.address(),
+                entry.node().value(),
+                entry.action(),
+                entry.detail().isEmpty() ? null : entry.detail(),
+                entry.token().isEmpty() ? null : entry.token());
+    }
+}

@@ -1,0 +1,329 @@
+package io.ashlar.node.api.access;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.NodeSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.common.crypt.StreamKey;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.Caller;
+import io.ashlar.node.api.ChangeRequest;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.cluster.ClusterHandlers;
+import io.ashlar.node.api.local.LocalKeys;
+import io.ashlar.node.api.local.LocalNode;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and rotates cluster keys, and wraps and unwraps stream keys. */
+public final class KeyHandlers {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyHandlers.class);
+
+    /** Further passes catch secrets that were encrypted with an older key during the rotation. */
+    private static final int PASSES_MAX = 5;
+
+    private final ControlAccess control;
+    private final ClusterHandlers cluster;
+    private final LocalNode local;
+
+    public KeyHandlers(ControlAccess control, ClusterHandlers cluster, LocalNode local) {
+        this.control = control;
+        this.cluster = cluster;
+        this.local = local;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/keys", (r, p) -> ApiResponse.ok(list()));
+        routes.add("POST", "/v1/keys/rotate", (r, p) -> ApiResponse.ok(rotate()));
+        routes.addData("POST", "/v1/stream-keys", (r, p) -> ApiResponse.created(makeStreamKey()));
+        routes.addData(
+                "POST",
+                "/v1/stream-keys/open",
+                (r, p) ->
+                        ApiResponse.ok(
+                                openStreamKey(
+                                        r.body(ClusterSchemas.OpenStreamKey.class), r.caller())));
+    }
+
+    /** The keys that are in use or present on any node; this node's newest key is last. */
+    List<ClusterSchemas.Key> list() {
+        ControlState state = control.current();
+        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        Set<String> ids = new LinkedHashSet<>();
+        state.hosts()
+                .values()
+                .forEach(host -> host.clusterKeys().forEach(id -> ids.add(id.toString())));
+        state.volumes()
+                .values()
+                .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
+        answers.values().forEach(answer -> ids.addAll(ids(answer)));
+        // This node's keys come last, in the order of its file.
+        List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
+        own.forEach(ids::remove);
+        ids.addAll(own);
+        return ids.stream().map(id -> view(id, state, answers)).toList();
+    }
+
+    private static ClusterSchemas.Key view(
+            String id, ControlState state, Map<NodeId, NodeSchemas.Local> answers) {
+        return new ClusterSchemas.Key(
+                id,
+                answers.entrySet().stream()
+                        .filter(answer -> ids(answer.getValue()).contains(id))
+                        .map(answer -> answer.getKey().value())
+                        .toList(),
+                (int)
+                        state.volumes().values().stream()
+                                .flatMap(volume -> volume.key().stream())
+                                .filter(key -> key.key().toString().equals(id))
+                                .count(),
+                (int)
+                        state.hosts().values().stream()
+                                .flatMap(host -> host.clusterKeys().stream())
+                                .filter(key -> key.toString().equals(id))
+                                .count());
+    }
+
+    private static Optional<KeyId> keyOf(HostRecord host) {
+        return host.sealed().map(SealedChap::initiator).map(Sealed::key);
+    }
+
+    static List<String> ids(NodeSchemas.Local answer) {
+        return answer.keys() == null ? List.of() : answer.keys().ids();
+    }
+
+    /** The keys that this node and every reachable node have, so that all of them can decrypt. */
+    public ClusterKeys shared() {
+        LocalKeys own = local.keys();
+        if (own.keys().ids().isEmpty()) {
+            throw noKey(own);
+        }
+        List<KeyId> shared = new ArrayList<>(own.keys().ids());
+        cluster.answers(control.current())
+                .forEach((node, answer) -> {
+                    shared.removeIf(id -> !ids(answer).contains(id.toString()));
+                    if (shared.isEmpty()) {
+                        throw lacks(node, own.keys().ids().getLast().toString());
+                    }
+                });
+        return own.keys().only(shared);
+    }
+
+    private static ApiException noKey(LocalKeys own) {
+        return new ApiException(
+                409,
+                "no_key",
+                "this node has no cluster key, which is required to store secrets"
+                        + own.problem().map(problem -> " (" + problem + ")").orElse(""),
+                "make a key file with 'ashlar key create', copy it to every node, and name it as"
+                        + " 'keyFile' in their configurations");
+    }
+
+    private static ApiException lacks(NodeId node, String key) {
+        return new ApiException(
+                409,
+                "key_missing",
+                "node " + node.value() + " lacks cluster key " + key,
+                "copy the key file to the path in its 'keyFile'; it reloads the file"
+                        + " automatically");
+    }
+
+    /** Creates the key for an encrypted stream; other nodes can unwrap it too. */
+    ClusterSchemas.StreamKey makeStreamKey() {
+        return view(StreamKey.create(shared()));
+    }
+
+    /** Unwraps the key of an encrypted stream for its reader. */
+    ClusterSchemas.StreamKey openStreamKey(ClusterSchemas.OpenStreamKey request, Caller caller) {
+        Sealed sealed = sealed(request);
+        ClusterKeys own = local.keys().keys();
+        if (!own.ids().contains(sealed.key())) {
+            throw new ApiException(
+                    409,
+                    "key_missing",
+                    "the stream is encrypted with cluster key "
+                            + sealed.key()
+                            + ", which this node lacks",
+                    "add its line to the key file of every node, above the existing lines; nodes"
+                            + " reload the file automatically");
+        }
+        Secret key =
+                StreamKey.open(own, sealed)
+                        .orElseThrow(() ->
+                                ApiException.invalid(
+                                        "this is not a stream key wrapped with cluster key "
+                                                + sealed.key(),
+                                        "the stream is corrupt; export it again"));
+        LOG.info("the key of a sealed stream was opened for {}", caller);
+        return view(new StreamKey(key, sealed));
+    }
+
+    private static Sealed sealed(ClusterSchemas.OpenStreamKey request) {
+        try {
+            String box = request.sealed() == null ? "" : request.sealed();
+            return new Sealed(
+                    new KeyId(Long.parseUnsignedLong(String.valueOf(request.key()), 16)),
+                    Payload.of(Base64.getDecoder().decode(box)));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.invalid(
+                    "'key' or 'sealed' is missing or invalid",
+                    "give both as the stream's header has them");
+        }
+    }
+
+    private static ClusterSchemas.StreamKey view(StreamKey key) {
+        return new ClusterSchemas.StreamKey(
+                key.sealed().key().toString(),
+                Base64.getEncoder().encodeToString(key.sealed().box().toByteArray()),
+                Base64.getEncoder().encodeToString(key.key().reveal()));
+    }
+
+    /**
+     * Re-encrypts all secrets with the newest key, so that older keys can be removed from the
+     * files.
+     */
+    ClusterSchemas.KeysRotated rotate() {
+        LocalKeys own = local.keys();
+        KeyId newest = own.keys().newest().orElseThrow(() -> noKey(own));
+        ControlState state = control.current();
+        Map<NodeId, NodeSchemas.Local> answers = cluster.answers(state);
+        List<String> known = own.keys().ids().stream().map(KeyId::toString).toList();
+        for (NodeRecord node : state.nodes().values()) {
+            NodeSchemas.Local answer = answers.get(node.id());
+            if (answer == null) {
+                throw new ApiException(
+                        503,
+                        "node_silent",
+                        "node "
+                                + node.id().value()
+                                + " does not answer, so it may lack cluster key "
+                                + newest,
+                        "start it, or remove it with 'ashlar node remove'");
+            }
+            List<String> theirs = ids(answer);
+            if (!theirs.contains(newest.toString())) {
+                throw lacks(node.id(), newest.toString());
+            }
+            if (!known.contains(theirs.getLast())) {
+                throw lacks(local.self().node(), theirs.getLast());
+            }
+        }
+        int volumes = 0;
+        int hosts = 0;
+        for (int pass = 0; pass < PASSES_MAX; pass++) {
+            int before = volumes + hosts;
+            volumes += rotateVolumes(control.current(), own.keys(), newest);
+            hosts += rotateHosts(control.current(), own.keys(), newest);
+            if (volumes + hosts == before) {
+                break;
+            }
+        }
+        return new ClusterSchemas.KeysRotated(newest.toString(), volumes, hosts);
+    }
+
+    private int rotateVolumes(ControlState state, ClusterKeys keys, KeyId newest) {
+        int changed = 0;
+        for (VolumeRecord volume : state.volumes().values()) {
+            Optional<Sealed> old = volume.key().filter(key -> !key.key().equals(newest));
+            if (old.isPresent()) {
+                Sealed key =
+                        VolumeKey.reseal(keys, old.get())
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the key of volume " + volume.name(),
+                                                old.map(Sealed::key)));
+                changed += submit(new Command.ResealVolumeKey(volume.id(), old.get(), key)) ? 1 : 0;
+            }
+        }
+        return changed;
+    }
+
+    private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {
+        int changed = 0;
+        for (HostRecord host : state.hosts().values()) {
+            boolean hasChapChanged = rotateChap(host, keys, newest);
+            boolean hasNvmeChanged = rotateNvmeKeys(host, keys, newest);
+            changed += hasChapChanged || hasNvmeChanged ? 1 : 0;
+        }
+        return changed;
+    }
+
+    private boolean rotateChap(HostRecord host, ClusterKeys keys, KeyId newest) {
+        if (!host.hasSecrets() || keyOf(host).filter(newest::equals).isPresent()) {
+            return false;
+        }
+        var secrets = host.chap(keys).orElseThrow();
+        if (secrets.equals(io.ashlar.common.ChapSecrets.UNREADABLE)) {
+            throw unreadable("the secrets of host " + host.name(), keyOf(host));
+        }
+        SealedChap chap = SealedChap.of(keys, host.name(), secrets);
+        return submit(new Command.ResealChap(host.name(), host.sealed(), chap));
+    }
+
+    private boolean rotateNvmeKeys(HostRecord host, ClusterKeys keys, KeyId newest) {
+        List<KeyId> used = host.nvme().all().stream().map(Sealed::key).toList();
+        if (used.stream().allMatch(newest::equals)) {
+            return false;
+        }
+        NvmeKeys clear = host.nvme().open(keys, host.name());
+        if (clear.equals(NvmeKeys.UNREADABLE)) {
+            throw unreadable(
+                    "the NVMe keys of host " + host.name(),
+                    used.stream().filter(id -> !keys.ids().contains(id)).findFirst());
+        }
+        SealedNvmeKeys sealed = SealedNvmeKeys.of(keys, host.name(), clear);
+        return submit(new Command.SetNvmeKeys(host.name(), host.nvme(), sealed));
+    }
+
+    private static ApiException unreadable(String what, Optional<KeyId> key) {
+        return new ApiException(
+                409,
+                "key_missing",
+                what
+                        + " cannot be decrypted: this node lacks cluster key "
+                        + key.map(KeyId::toString).orElse("?"),
+                "put that key back into its key file, or ask a node that has it");
+    }
+
+    /**
+     * Returns false if the secret was changed or deleted concurrently. The command is not a step of
+     * the request, because a retry would have different steps.
+     */
+    private boolean submit(Command command) {
+        try {
+            if (ChangeRequest.isCurrentDryRun()) {
+                control.submit(command);
+            } else {
+                control.submitPlain(command);
+            }
+            return true;
+        } catch (ApiException e) {
+            if (e.status() == 409 || e.status() == 404) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.ashlar.node.api.cluster;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.planning.Planner;
+import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Placement;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Requests about pools. */
+public final class PoolHandlers {
+    private static final int GROUPS_DEFAULT = 64;
+    private static final int REPLICAS_DEFAULT = 3;
+
+    private final ControlAccess control;
+
+    public PoolHandlers(ControlAccess control) {
+        this.control = control;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.numbered("/v1/pools", r -> list(), VolumeSchemas.Pool::id);
+        routes.add(
+                "POST",
+                "/v1/pools",
+                (r, p) -> ApiResponse.created(create(r.body(VolumeSchemas.CreatePool.class))));
+        routes.get("/v1/pools/{pool}", (r, p) -> ApiResponse.ok(show(p.get("pool"))));
+        routes.add(
+                "DELETE",
+                "/v1/pools/{pool}",
+                (r, p) -> {
+                    delete(p.get("pool"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/pools/{pool}/settings",
+                (r, p) ->
+                        ApiResponse.ok(
+                                set(p.get("pool"), r.body(VolumeSchemas.PoolSettings.class))));
+    }
+
+    List<VolumeSchemas.Pool> list() {
+        return views(control.current());
+    }
+
+    VolumeSchemas.Pool show(String name) {
+        return named(control.current(), name);
+    }
+
+    /**
+     * Creates a pool and places its groups on the current nodes. With fewer failure domains than
+     * replicas, the missing replicas are added when more nodes join.
+     */
+    VolumeSchemas.Pool create(VolumeSchemas.CreatePool request) {
+        String name = request.name();
+        if (name == null || name.isBlank()) {
+            throw ApiException.invalid("'name' is missing", "give the pool's name");
+        }
+        int groups = request.placementGroups() == null ? GROUPS_DEFAULT : request.placementGroups();
+        int replicas = request.replicas() == null ? REPLICAS_DEFAULT : request.replicas();
+        int inSyncMin =
+                request.inSyncMin() == null ? Math.max(1, replicas - 1) : request.inSyncMin();
+        if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX) {
+            throw ApiException.invalid(
+                    groups + " placement groups",
+                    "give a power of two up to " + Limits.GROUPS_PER_POOL_MAX);
+        }
+        if (replicas < 1 || replicas > Limits.REPLICAS_MAX) {
+            throw ApiException.invalid(
+                    replicas + " replicas",
+                    "give 1 to " + Limits.REPLICAS_MAX + ", 2 or 3 usually");
+        }
+        Compression compression =
+                request.compression() == null
+                        ? Compression.NONE
+                        : compression(request.compression());
+        ControlState state = control.current();
+        List<Placement> placements;
+        try {
+            placements = Planner.place(groups, replicas, state.nodes().values());
+        } catch (IllegalArgumentException e) {
+            throw ApiException.invalid(
+                    "pool " + name + " cannot be placed: " + e.getMessage(),
+                    "uncordon a node, or add one with a data device");
+        }
+        control.submit(new Command.CreatePool(name, replicas, inSyncMin, compression, placements));
+        return named(control.current(), name);
+    }
+
+    /** Changes a pool's settings. */
+    VolumeSchemas.Pool set(String name, VolumeSchemas.PoolSettings wanted) {
+        if (wanted.compression() == null) {
+            throw ApiException.invalid("'compression' is missing", "give 'lz4' or 'none'");
+        }
+        Compression compression = compression(wanted.compression());
+        int id = named(control.current(), name).id();
+        control.submit(new Command.CompressPool(id, compression));
+        return named(control.current(), name);
+    }
+
+    /** Deletes an empty pool. */
+    void delete(String name) {
+        control.submit(new Command.DeletePool(named(control.current(), name).id()));
+    }
+
+    private static Compression compression(String text) {
+        return Compression.named(text)
+                .orElseThrow(() ->
+                        ApiException.invalid(
+                                "there is no compression '" + text + "'", "give 'lz4' or 'none'"));
+    }
+
+    private static VolumeSchemas.Pool named(ControlState state, String name) {
+        for (VolumeSchemas.Pool pool : views(state)) {
+            if (pool.name().equals(name)) {
+                return pool;
+            }
+        }
+        throw ApiException.notFound(
+                "there is no pool '" + name + "'", "list the pools with 'ashlar pool list'");
+    }
+
+    private static List<VolumeSchemas.Pool> views(ControlState state) {
+        return new ClusterViews(state, Map.of(), Set.of()).pools();
+    }
+}

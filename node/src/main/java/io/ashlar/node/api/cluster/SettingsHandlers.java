@@ -1,0 +1,91 @@
+package io.ashlar.node.api.cluster;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ClusterSettings;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import java.time.Duration;
+import java.util.Objects;
+
+/** Settings of the whole cluster. */
+public final class SettingsHandlers {
+    private final ControlAccess control;
+
+    public SettingsHandlers(ControlAccess control) {
+        this.control = control;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/settings", (r, p) -> ApiResponse.ok(show()));
+        routes.add(
+                "PATCH",
+                "/v1/settings",
+                (r, p) -> ApiResponse.ok(change(r.body(ClusterSchemas.Settings.class))));
+    }
+
+    ClusterSchemas.Settings show() {
+        return view(control.current());
+    }
+
+    /** Changes the settings that the request names. */
+    ClusterSchemas.Settings change(ClusterSchemas.Settings request) {
+        ControlState state = control.current();
+        ClusterSettings present = state.settings();
+        Long away = request.awaySeconds();
+        if (away != null && (away < 0 || away > ClusterSettings.AWAY_MAX.toSeconds())) {
+            throw ApiException.invalid(
+                    "away of " + away + " s",
+                    "give at most " + ClusterSettings.AWAY_MAX.toSeconds() + " s");
+        }
+        Long trash = request.trashSeconds();
+        if (trash != null && (trash < 0 || trash > ClusterSettings.TRASH_MAX.toSeconds())) {
+            throw ApiException.invalid(
+                    "a trash of " + trash + " s",
+                    "give 0 to " + ClusterSettings.TRASH_MAX.toSeconds() + " s");
+        }
+        ClusterSettings wanted =
+                new ClusterSettings(
+                        away == null ? present.away() : Duration.ofSeconds(away),
+                        Objects.requireNonNullElse(
+                                request.movesPerNode(), present.movesPerNodeMax()),
+                        Objects.requireNonNullElse(request.rebalance(), present.rebalances()),
+                        Objects.requireNonNullElse(
+                                request.copyBytesPerSecondMin(), present.copyBytesPerSecondMin()),
+                        Objects.requireNonNullElse(
+                                request.copyBytesPerSecondMax(), present.copyBytesPerSecondMax()),
+                        Objects.requireNonNullElse(request.explicitAlua(), present.explicitAlua()),
+                        trash == null ? present.trash() : Duration.ofSeconds(trash));
+        String problem = wanted.problem();
+        if (problem != null) {
+            int semicolon = problem.lastIndexOf("; ");
+            throw ApiException.invalid(
+                    problem.substring(0, semicolon), problem.substring(semicolon + 2));
+        }
+        int voters = Objects.requireNonNullElse(request.voters(), state.administration().voters());
+        boolean setsVoters = voters != state.administration().voters();
+        if (setsVoters) {
+            control.submit(new Command.SetVoters(voters));
+        }
+        if (!setsVoters || !wanted.equals(present)) {
+            control.submit(new Command.ChangeSettings(present, wanted));
+        }
+        return view(control.newest());
+    }
+
+    private static ClusterSchemas.Settings view(ControlState state) {
+        ClusterSettings settings = state.settings();
+        return new ClusterSchemas.Settings(
+                settings.away().toSeconds(),
+                settings.movesPerNodeMax(),
+                settings.rebalances(),
+                settings.copyBytesPerSecondMin(),
+                settings.copyBytesPerSecondMax(),
+                settings.explicitAlua(),
+                settings.trash().toSeconds(),
+                state.administration().voters());
+    }
+}

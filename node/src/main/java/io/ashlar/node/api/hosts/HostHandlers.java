@@ -1,0 +1,170 @@
+package io.ashlar.node.api.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Requests about hosts and their mappings. */
+public final class HostHandlers {
+    /**
+     * The prefixes of RFC 7143, section 4.2.7, and of NVMe; the rest is lenient, to match real
+     * hosts.
+     */
+    private static final Pattern NAME =
+            Pattern.compile("([in]qn\\.[!-+\\--~]+|eui\\.[0-9a-f]{16}|naa\\.([0-9a-f]{16}){1,2})");
+
+    /** Against the RFC, but libiscsi and others log in with such names. */
+    private static final Pattern PLAIN_NAME =
+            Pattern.compile("(?!(?:[in]qn|eui|naa)\\.)[!-+\\--~]+");
+
+    private final ControlAccess control;
+    private final Unmapping unmapping;
+
+    public HostHandlers(ControlAccess control, Unmapping unmapping) {
+        this.control = control;
+        this.unmapping = unmapping;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.named("/v1/hosts", r -> list(), HostSchemas.Host::name);
+        routes.add(
+                "POST",
+                "/v1/hosts",
+                (r, p) -> ApiResponse.created(create(r.body(HostSchemas.CreateHost.class))));
+        routes.get("/v1/hosts/{host}", (r, p) -> ApiResponse.ok(show(p.get("host"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}",
+                (r, p) -> {
+                    delete(p.get("host"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/nqns/{nqn}",
+                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), true)));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/nqns/{nqn}",
+                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), false)));
+        routes.named("/v1/mappings", r -> mappings(), m -> m.host() + " " + m.volume());
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/volumes/{volume}",
+                (r, p) ->
+                        ApiResponse.ok(
+                                map(
+                                        p.get("host"),
+                                        p.get("volume"),
+                                        r.body(HostSchemas.MapVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/volumes/{volume}",
+                (r, p) -> {
+                    unmap(p.get("host"), p.get("volume"));
+                    return ApiResponse.empty();
+                });
+        routes.add(
+                "PUT",
+                "/v1/volumes/{volume}/any-host",
+                (r, p) ->
+                        ApiResponse.ok(
+                                mapToEvery(p.get("volume"), r.body(HostSchemas.MapVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/volumes/{volume}/any-host",
+                (r, p) -> {
+                    unmapFromEvery(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
+    List<HostSchemas.Host> list() {
+        return VolumeHandlers.plain(control.current()).hosts();
+    }
+
+    HostSchemas.Host show(String host) {
+        String name = InitiatorName.normalized(host);
+        ControlState state = control.current();
+        if (!state.hosts().containsKey(name)) {
+            throw ApiException.notFound(
+                    "there is no host '" + name + "'", "create it with 'ashlar host create'");
+        }
+        return VolumeHandlers.plain(state).host(name);
+    }
+
+    HostSchemas.Host create(HostSchemas.CreateHost request) {
+        if (request.name() == null || request.name().isBlank()) {
+            throw ApiException.invalid("'name' is missing", "give the host's initiator name");
+        }
+        String name = InitiatorName.normalized(request.name());
+        if (!NAME.matcher(name).matches() && !PLAIN_NAME.matcher(name).matches()) {
+            throw ApiException.invalid(
+                    "'" + request.name() + "' is not an initiator name",
+                    "give the one that the host itself shows, such as"
+                            + " iqn.1993-08.org.debian:01:abc; Linux has it in"
+                            + " /etc/iscsi/initiatorname.iscsi, and for NVMe in"
+                            + " /etc/nvme/hostnqn");
+        }
+        control.submit(new Command.CreateHost(name));
+        return show(name);
+    }
+
+    HostSchemas.Host setNqn(String host, String nqn, boolean isIts) {
+        String name = InitiatorName.normalized(host);
+        Command command = new Command.SetNqn(name, nqn, isIts);
+        if (isIts) {
+            control.submit(command);
+        } else {
+            unmapping.submit(
+                    command,
+                    state ->
+                            state.mappingsOf(name).values().stream().map(Mapping::volume).toList());
+        }
+        return show(name);
+    }
+
+    void delete(String name) {
+        control.submit(new Command.DeleteHost(InitiatorName.normalized(name)));
+    }
+
+    List<HostSchemas.Mapping> mappings() {
+        return VolumeHandlers.plain(control.current()).mappings();
+    }
+
+    HostSchemas.Mapping map(String name, String volume, HostSchemas.MapVolume request) {
+        String host = InitiatorName.normalized(name);
+        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
+        int lun = request.lun() == null ? -1 : request.lun();
+        long given = control.submit(new Command.MapVolume(new Mapping(host, id, lun))).value();
+        return new HostSchemas.Mapping(host, volume, (int) given, null);
+    }
+
+    void unmap(String host, String volume) {
+        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
+        unmapping.submit(new Command.UnmapVolume(InitiatorName.normalized(host), id), id);
+    }
+
+    /** Maps a volume to every host, registered or not. */
+    HostSchemas.GroupMapping mapToEvery(String volume, HostSchemas.MapVolume request) {
+        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
+        int lun = request.lun() == null ? -1 : request.lun();
+        long given = control.submit(new Command.MapToEveryHost(id, lun)).value();
+        return new HostSchemas.GroupMapping(volume, (int) given);
+    }
+
+    void unmapFromEvery(String volume) {
+        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
+        unmapping.submit(new Command.UnmapFromEveryHost(id), id);
+    }
+}

@@ -1,0 +1,234 @@
+package io.ashlar.node.api.hosts;
+
+import io.ashlar.api.HostSchemas;
+import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.common.NvmeKey;
+import io.ashlar.common.NvmeKeys;
+import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.common.crypt.SealedChap;
+import io.ashlar.common.crypt.SealedNvmeKeys;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.access.KeyHandlers;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests about the CHAP secrets and NVMe keys of hosts. A host that has any of them cannot use a
+ * protocol for which it has none, so a change with that effect needs {@code force}.
+ */
+public final class HostSecretHandlers {
+    private final ControlAccess control;
+    private final KeyHandlers keys;
+    private final HostHandlers hosts;
+
+    public HostSecretHandlers(ControlAccess control, KeyHandlers keys, HostHandlers hosts) {
+        this.control = control;
+        this.keys = keys;
+        this.hosts = hosts;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/chap",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setChap(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostChap.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/chap",
+                (r, p) -> ApiResponse.ok(removeChap(p.get("host"), r.flag("force"))));
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setDhchap(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostDhchap.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/dhchap",
+                (r, p) -> ApiResponse.ok(removeDhchap(p.get("host"), r.flag("force"))));
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/tls",
+                (r, p) ->
+                        ApiResponse.ok(
+                                setTls(
+                                        p.get("host"),
+                                        r.body(HostSchemas.HostTls.class),
+                                        r.flag("force"))));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/tls",
+                (r, p) -> ApiResponse.ok(removeTls(p.get("host"), r.flag("force"))));
+    }
+
+    HostSchemas.Host setChap(String host, HostSchemas.HostChap request, boolean force) {
+        String name = InitiatorName.normalized(host);
+        if (request.secret() == null) {
+            throw ApiException.invalid(
+                    "'secret' is missing",
+                    "give the host's secret, or DELETE to turn off authentication");
+        }
+        ChapSecrets secrets =
+                new ChapSecrets(
+                        Secret.of(request.secret()),
+                        Optional.ofNullable(request.mutualSecret()).map(Secret::of));
+        Optional<String> problem = secrets.problem();
+        if (problem.isPresent()) {
+            throw ApiException.of(new Outcome.Rejected(0, Outcome.Reason.INVALID, problem.get()));
+        }
+        ClusterKeys shared = keys.shared();
+        refuseReversed(name, secrets, shared);
+        SealedChap sealed = SealedChap.of(shared, name, secrets);
+        if (hasMappings(name)) { // a host without mappings has no disks to lose
+            refuseLockout(name, before -> before.with(sealed), force);
+        }
+        control.submit(new Command.SealChap(name, sealed));
+        return hosts.show(name);
+    }
+
+    private boolean hasMappings(String name) {
+        var luns = control.current().mappings().get(name);
+        return luns != null && !luns.isEmpty();
+    }
+
+    /** The error does not name the other host, because that would help to guess secrets. */
+    private void refuseReversed(String name, ChapSecrets secrets, ClusterKeys shared) {
+        for (HostRecord other : control.newest().hosts().values()) {
+            if (!other.name().equals(name)
+                    && other.chap(shared).filter(secrets::isReversedIn).isPresent()) {
+                throw ApiException.invalid(
+                        "one of the secrets authenticates the opposite direction for another"
+                                + " host: no secret may be used both by a host and by the target",
+                        "choose another secret");
+            }
+        }
+    }
+
+    HostSchemas.Host removeChap(String host, boolean force) {
+        String name = InitiatorName.normalized(host);
+        refuseLockout(name, before -> before.withClear(Optional.empty()), force);
+        control.submit(new Command.SetChap(name, Optional.empty()));
+        return hosts.show(name);
+    }
+
+    HostSchemas.Host setDhchap(String host, HostSchemas.HostDhchap request, boolean force) {
+        NvmeKey key = parse(NvmeKey.Kind.DHCHAP, "secret", request.secret());
+        Optional<NvmeKey> controller =
+                Optional.ofNullable(request.controllerSecret())
+                        .map(text -> parse(NvmeKey.Kind.DHCHAP, "controllerSecret", text));
+        if (controller.filter(other -> other.bytes().equals(key.bytes())).isPresent()) {
+            throw ApiException.invalid(
+                    "the host's key and the controller's are the same", "generate two keys");
+        }
+        SealedNvmeKeys sealed =
+                seal(host, new NvmeKeys(Optional.of(key), controller, Optional.empty()));
+        return changeNvmeKeys(host, before -> before.withDhchapOf(sealed), force);
+    }
+
+    HostSchemas.Host removeDhchap(String host, boolean force) {
+        return changeNvmeKeys(host, before -> before.withDhchapOf(SealedNvmeKeys.NONE), force);
+    }
+
+    HostSchemas.Host setTls(String host, HostSchemas.HostTls request, boolean force) {
+        NvmeKey key = parse(NvmeKey.Kind.TLS, "secret", request.secret());
+        SealedNvmeKeys sealed =
+                seal(host, new NvmeKeys(Optional.empty(), Optional.empty(), Optional.of(key)));
+        return changeNvmeKeys(host, before -> before.withTlsOf(sealed), force);
+    }
+
+    HostSchemas.Host removeTls(String host, boolean force) {
+        return changeNvmeKeys(host, before -> before.withTlsOf(SealedNvmeKeys.NONE), force);
+    }
+
+    private static NvmeKey parse(NvmeKey.Kind kind, String field, @Nullable String text) {
+        if (text == null) {
+            throw ApiException.invalid(
+                    "'" + field + "' is missing", "give the host's key, or DELETE to remove it");
+        }
+        try {
+            return NvmeKey.parse(kind, text);
+        } catch (NvmeKey.InvalidException e) {
+            throw ApiException.of(
+                    new Outcome.Rejected(
+                            0, Outcome.Reason.INVALID, "'" + field + "': " + e.getMessage()));
+        }
+    }
+
+    private SealedNvmeKeys seal(String host, NvmeKeys clear) {
+        return SealedNvmeKeys.of(keys.shared(), InitiatorName.normalized(host), clear);
+    }
+
+    private HostSchemas.Host changeNvmeKeys(
+            String host, UnaryOperator<SealedNvmeKeys> change, boolean force) {
+        String name = InitiatorName.normalized(host);
+        SealedNvmeKeys before =
+                control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
+        SealedNvmeKeys after = change.apply(before);
+        refuseLockout(name, known -> known.with(after), force);
+        control.submit(new Command.SetNvmeKeys(name, before, after));
+        return hosts.show(name);
+    }
+
+    /** Refuses a change after which the host cannot use a protocol that it has a name for. */
+    private void refuseLockout(String name, UnaryOperator<HostRecord> change, boolean force) {
+        ControlState state = control.current();
+        HostRecord before = state.hosts().get(name);
+        if (before == null || force) {
+            return;
+        }
+        HostRecord after = change.apply(before);
+        boolean isNqn = name.startsWith("nqn.");
+        boolean hasNqn = isNqn || state.nqns().containsValue(name);
+        if (hasNqn && hasOnlyChap(after) && !hasOnlyChap(before)) {
+            throw lockout(
+                    name
+                            + " would have a CHAP secret and no NVMe key, and lose its NVMe disks at its next reconnect",
+                    "'ashlar host dhchap' or 'ashlar host tls'",
+                    "NVMe");
+        }
+        if (!isNqn && hasOnlyNvmeKeys(after) && !hasOnlyNvmeKeys(before)) {
+            throw lockout(
+                    name
+                            + " would have an NVMe key and no CHAP secret, and lose its iSCSI disks at its next login",
+                    "'ashlar host chap'",
+                    "iSCSI");
+        }
+    }
+
+    private static boolean hasOnlyChap(HostRecord host) {
+        return host.hasSecrets() && host.nvme().isEmpty();
+    }
+
+    private static boolean hasOnlyNvmeKeys(HostRecord host) {
+        return !host.hasSecrets() && !host.nvme().isEmpty();
+    }
+
+    private static ApiException lockout(String problem, String commands, String protocol) {
+        return new ApiException(
+                409,
+                "locks_out",
+                "host " + problem,
+                "repeat with --force (force=true in the API); if the host uses "
+                        + protocol
+                        + ", then make the same change with "
+                        + commands);
+    }
+}

@@ -1,0 +1,80 @@
+package io.ashlar.node.api.hosts;
+
+import io.ashlar.api.HostSchemas.HostPath;
+import io.ashlar.api.HostSchemas.HostPaths;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostProtocol;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** The iSCSI sessions and NVMe controllers that hosts have. Needs no leader. */
+public final class PathHandlers {
+    static final String LOCAL_PATH = "/v1/local/paths";
+
+    private static final Comparator<HostPath> ORDER =
+            Comparator.comparing(HostPath::host)
+                    .thenComparingInt(HostPath::node)
+                    .thenComparing(HostPath::initiatorPort);
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+
+    public PathHandlers(ControlAccess control, LocalNode local, Peers peers) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/paths", (r, p) -> ApiResponse.ok(all()));
+        routes.get(LOCAL_PATH, (r, p) -> ApiResponse.ok(local()));
+    }
+
+    HostPaths all() {
+        NodeId self = local.self().node();
+        List<NodeRecord> others =
+                control.newestKnown().nodes().values().stream()
+                        .filter(node -> !node.id().equals(self))
+                        .toList();
+        Map<NodeId, HostPaths> answers = peers.get(others, LOCAL_PATH, HostPaths.class);
+        List<HostPath> paths = new ArrayList<>(local().paths());
+        answers.values().forEach(answer -> paths.addAll(answer.paths()));
+        paths.sort(ORDER);
+        return new HostPaths(
+                paths,
+                others.stream()
+                        .map(NodeRecord::id)
+                        .filter(node -> !answers.containsKey(node))
+                        .map(NodeId::value)
+                        .toList());
+    }
+
+    HostPaths local() {
+        ControlState state = control.newest();
+        List<HostPath> paths = new ArrayList<>();
+        for (HostProtocol protocol : HostProtocol.values()) {
+            for (AssociationId id : local.associations(protocol)) {
+                paths.add(
+                        new HostPath(
+                                state.knownName(id.host()),
+                                id.ingress().value(),
+                                protocol.name().toLowerCase(Locale.ROOT),
+                                id.initiatorPort()));
+            }
+        }
+        paths.sort(ORDER);
+        return new HostPaths(paths, List.of());
+    }
+}

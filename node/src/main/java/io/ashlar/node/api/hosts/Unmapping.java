@@ -1,0 +1,142 @@
+package io.ashlar.node.api.hosts;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ChangeRequest;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.local.LocalNode;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the changes by which hosts lose access to volumes, and returns only when those hosts are
+ * fenced (docs/protocol.md, "Mappings"). Blocks the calling thread.
+ */
+public final class Unmapping {
+    private static final Logger LOG = LoggerFactory.getLogger(Unmapping.class);
+
+    /** Long enough to replace an owner that has lost contact with the Raft leader. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private static final int NAMED_VOLUMES_MAX = 5;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+
+    public Unmapping(ControlAccess control, LocalNode local) {
+        this.control = control;
+        this.local = local;
+    }
+
+    void submit(Command command, VolumeId volume) {
+        submit(command, _ -> List.of(volume));
+    }
+
+    void submit(Command command, Function<ControlState, Collection<VolumeId>> affected) {
+        run(() -> control.submit(command), affected);
+    }
+
+    /**
+     * Also fences if the change ends with 404. That is the answer to a retry whose first attempt
+     * was applied but not confirmed, and callers take it as success.
+     *
+     * @param affected the volumes that may lose a host; evaluated before and after the change
+     */
+    public void run(Runnable change, Function<ControlState, Collection<VolumeId>> affected) {
+        var volumes = new TreeSet<>(affected.apply(control.current()));
+        ApiException notFound = null;
+        try {
+            change.run();
+        } catch (ApiException e) {
+            if (e.status() != 404) {
+                throw e;
+            }
+            notFound = e;
+        }
+        volumes.addAll(affected.apply(control.newest()));
+        if (!ChangeRequest.isCurrentDryRun()) {
+            fence(volumes);
+        }
+        if (notFound != null) {
+            throw notFound;
+        }
+    }
+
+    private void fence(Collection<VolumeId> volumes) {
+        Map<VolumeId, CompletableFuture<Boolean>> results = new TreeMap<>();
+        for (VolumeId volume : volumes) {
+            var result = new CompletableFuture<Boolean>();
+            local.fencing().fenceUnmapped(volume, TIMEOUT, Runnable::run, result::complete);
+            // The event loop that runs the other timeout may be stalled.
+            results.put(
+                    volume,
+                    result.completeOnTimeout(false, TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS));
+        }
+        results.values().removeIf(CompletableFuture::join);
+        if (results.isEmpty()) {
+            return;
+        }
+        int more = results.size() - NAMED_VOLUMES_MAX;
+        String names =
+                results.keySet().stream()
+                        .limit(NAMED_VOLUMES_MAX)
+                        .map(control.newest()::nameOf)
+                        .collect(Collectors.joining(", "));
+        throw new ApiException(
+                504,
+                "not_fenced",
+                "the mapping is removed, but the host's I/O may not have stopped: no owner of "
+                        + names
+                        + (more > 0 ? " and " + more + " more" : "")
+                        + " confirmed it within "
+                        + TIMEOUT.toSeconds()
+                        + " s",
+                "repeat the request before another host uses the volume; 'ashlar health' shows why"
+                        + " a volume is unavailable");
+    }
+
+    /**
+     * Deletes a volume permanently while its owner holds its I/O. A deleted volume has no owner, so
+     * it cannot be fenced afterwards. An unavailable volume is deleted without that.
+     *
+     * @return false if no owner held the volume, and nothing was changed
+     */
+    public boolean deleteHeld(VolumeRecord volume) {
+        if (ChangeRequest.isCurrentDryRun()) {
+            return false;
+        }
+        VolumeId id = volume.id();
+        try {
+            control.submitted((asked, done) ->
+                    local.snapshots()
+                            .change(
+                                    List.of(id),
+                                    epochs ->
+                                            asked.apply(
+                                                    new Command.DeleteVolume(
+                                                            id, epochs.getOrDefault(id, 0L))),
+                                    Runnable::run,
+                                    done));
+            return true;
+        } catch (ApiException e) {
+            if (!e.failure().code().equals("stale")) {
+                throw e;
+            }
+            LOG.warn("could not hold I/O to delete volume {}: {}", volume.name(), e.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.ashlar.node.api.monitoring;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.Space;
+import io.ashlar.common.NodeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.node.api.ApiRequest;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.cluster.ClusterHandlers;
+import io.ashlar.node.api.local.Growth;
+import io.ashlar.node.api.local.LocalNode;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Capacity requests. Each node reports its own devices; the node that serves the request sums them.
+ */
+public final class CapacityHandlers {
+    /** Below the timeout of peer requests; a slower device is left out of the estimate. */
+    private static final int DEVICE_MILLIS_MAX = 500;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+
+    public CapacityHandlers(ControlAccess control, LocalNode local, Peers peers) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/capacity", (r, p) -> ApiResponse.ok(all(r)));
+        routes.get("/v1/local/capacity", (r, p) -> ApiResponse.ok(local()));
+    }
+
+    ClusterSchemas.LocalCapacity local() {
+        long capacity = 0;
+        long used = 0;
+        long available = 0;
+        SortedMap<Integer, Long> blocks = new TreeMap<>();
+        List<ChunkDevice> devices =
+                local.devices().stream()
+                        .flatMap(d -> d.device().stream())
+                        .filter(d -> d.failure().isEmpty())
+                        .toList();
+        for (ChunkDevice device : devices) {
+            Space space = device.space();
+            capacity += space.capacityBytes();
+            used += space.usedBytes();
+            available += space.availableBytes();
+            blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
+        }
+        Growth growth = local.growth();
+        return new ClusterSchemas.LocalCapacity(
+                local.self().node().value(),
+                capacity,
+                used,
+                available,
+                blocks,
+                growth.isKnown() ? growth.bytesPerDay() : null,
+                growth.samples(),
+                growth.seconds());
+    }
+
+    private SortedMap<Integer, Long> blocks(ChunkDevice device) {
+        var done = new CompletableFuture<SortedMap<Integer, Long>>();
+        device.blocksOfPools(control.newest().pools().keySet(), Runnable::run, done::complete);
+        try {
+            return done.get(DEVICE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new TreeMap<>();
+        } catch (TimeoutException e) {
+            return new TreeMap<>();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /** The cluster's capacity, and with {@code ?lose=NODE} the effect of losing a node. */
+    ClusterSchemas.Capacity all(ApiRequest request) {
+        ControlState state = control.current();
+        NodeId self = local.self().node();
+        List<NodeRecord> others =
+                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        Map<NodeId, ClusterSchemas.LocalCapacity> answers =
+                new TreeMap<>(
+                        peers.get(
+                                others, "/v1/local/capacity", ClusterSchemas.LocalCapacity.class));
+        answers.put(self, local());
+        String lost = request.query("lose");
+        return new CapacityViews(state, answers)
+                .all(lost == null ? null : ClusterHandlers.named(state, lost).id());
+    }
+}

@@ -1,0 +1,296 @@
+package io.ashlar.node.api.monitoring;
+
+import io.ashlar.api.StatisticsSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiRequest;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import io.ashlar.volume.IoKind;
+import io.ashlar.volume.IoSample;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * I/O statistics, as counted by volume owners. No history is stored: all nodes are sampled twice,
+ * and the response is the difference.
+ */
+public final class StatisticsHandlers {
+    private static final int SECONDS_MAX = 30;
+    private static final double NANOS_PER_MILLI = 1e6;
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    /** The wait between the two samples. */
+    interface Pause {
+        void take(Duration time) throws InterruptedException;
+    }
+
+    /**
+     * One process's counters.
+     *
+     * @param seconds between its two samples
+     * @param total since it started
+     * @param recent between its two samples; empty if there is only one
+     * @param stages likewise
+     */
+    private record Counted(
+            double seconds,
+            SortedMap<VolumeId, IoSample> total,
+            SortedMap<VolumeId, IoSample> recent,
+            SortedMap<VolumeId, StageSums> stages) {}
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+    private final Pause pause;
+
+    public StatisticsHandlers(ControlAccess control, LocalNode local, Peers peers) {
+        this(control, local, peers, Thread::sleep);
+    }
+
+    StatisticsHandlers(ControlAccess control, LocalNode local, Peers peers, Pause pause) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+        this.pause = pause;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.get("/v1/statistics", (r, p) -> ApiResponse.ok(all(r)));
+        routes.get(
+                "/v1/volumes/{volume}/statistics",
+                (r, p) -> ApiResponse.ok(volume(p.get("volume"), r)));
+        routes.get("/v1/local/statistics", (r, p) -> ApiResponse.ok(local()));
+    }
+
+    /** Statistics of all volumes, and of each node as an owner. */
+    StatisticsSchemas.Activity all(ApiRequest request) {
+        int seconds = seconds(request);
+        SortedMap<NodeId, Counted> counted = measure(seconds);
+        List<StatisticsSchemas.NodeActivity> nodes = new ArrayList<>();
+        counted.forEach((node, counts) -> {
+            Totals totals = new Totals();
+            counts.total().keySet().forEach(volume -> totals.add(counts, volume));
+            nodes.add(
+                    new StatisticsSchemas.NodeActivity(
+                            node.value(),
+                            totals.queueDepth(),
+                            totals.of(IoKind.READ),
+                            totals.of(IoKind.WRITE),
+                            totals.of(IoKind.OTHER)));
+        });
+        List<StatisticsSchemas.VolumeActivity> volumes = new ArrayList<>();
+        for (VolumeRecord volume : control.newest().volumes().values()) {
+            if (!volume.isTrashed()) {
+                volumes.add(activity(volume, counted));
+            }
+        }
+        return new StatisticsSchemas.Activity(seconds, nodes, volumes);
+    }
+
+    StatisticsSchemas.VolumeActivity volume(String name, ApiRequest request) {
+        int seconds = seconds(request);
+        VolumeId volume = VolumeHandlers.named(control.current(), name).id();
+        SortedMap<NodeId, Counted> counted = measure(seconds);
+        VolumeRecord now = control.newest().volumes().get(volume);
+        if (now == null) {
+            throw ApiException.notFound(
+                    "volume '" + name + "' was deleted meanwhile",
+                    "list the volumes with 'ashlar volume list'");
+        }
+        return activity(now, counted);
+    }
+
+    private static StatisticsSchemas.VolumeActivity activity(
+            VolumeRecord volume, SortedMap<NodeId, Counted> counted) {
+        Totals totals = new Totals();
+        counted.values().forEach(counts -> totals.add(counts, volume.id()));
+        return new StatisticsSchemas.VolumeActivity(
+                volume.name(),
+                volume.owner().node().value(),
+                totals.queueDepth(),
+                totals.of(IoKind.READ),
+                totals.of(IoKind.WRITE),
+                totals.of(IoKind.OTHER));
+    }
+
+    private static int seconds(ApiRequest request) {
+        return request.query("seconds", 1, SECONDS_MAX, 1);
+    }
+
+    private SortedMap<NodeId, Counted> measure(int seconds) {
+        SortedMap<NodeId, StatisticsSchemas.OwnerCounts> before = ask();
+        try {
+            pause.take(Duration.ofSeconds(seconds));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ApiException(
+                    503, "stopping", "the node stops while it measures", "ask another node");
+        }
+        SortedMap<NodeId, Counted> counted = new TreeMap<>();
+        ask().forEach((node, now) -> counted.put(node, counted(before.get(node), now)));
+        return counted;
+    }
+
+    private static Counted counted(
+            StatisticsSchemas.@Nullable OwnerCounts then, StatisticsSchemas.OwnerCounts now) {
+        SortedMap<VolumeId, IoSample> total = samples(now);
+        if (then == null
+                || !then.incarnation().equals(now.incarnation())
+                || then.nanos() >= now.nanos()) {
+            return new Counted(1, total, new TreeMap<>(), new TreeMap<>());
+        }
+        SortedMap<VolumeId, IoSample> earlier = samples(then);
+        SortedMap<VolumeId, IoSample> recent = new TreeMap<>(total);
+        recent.replaceAll(
+                (volume, sample) -> sample.since(earlier.getOrDefault(volume, IoSample.NONE)));
+        return new Counted(
+                (now.nanos() - then.nanos()) / NANOS_PER_SECOND,
+                total,
+                recent,
+                StageSums.between(then, now));
+    }
+
+    private SortedMap<NodeId, StatisticsSchemas.OwnerCounts> ask() {
+        ControlState state = control.newestKnown();
+        NodeId self = local.self().node();
+        List<NodeRecord> others =
+                state.nodes().values().stream().filter(n -> !n.id().equals(self)).toList();
+        SortedMap<NodeId, StatisticsSchemas.OwnerCounts> answers =
+                new TreeMap<>(
+                        peers.get(
+                                others,
+                                "/v1/local/statistics",
+                                StatisticsSchemas.OwnerCounts.class));
+        answers.put(self, local());
+        return answers;
+    }
+
+    /** This process's counters. */
+    StatisticsSchemas.OwnerCounts local() {
+        SortedMap<VolumeId, IoSample> owned = local.moves().statistics();
+        Set<VolumeId> known = control.newest().volumes().keySet();
+        SortedMap<VolumeId, List<Long>> stages =
+                StageSums.joined(
+                        local.moves().counters().stages.sample(known),
+                        local.groupStages().sample(known));
+        SortedSet<VolumeId> busy = new TreeSet<>(owned.keySet());
+        busy.addAll(stages.keySet());
+        List<StatisticsSchemas.VolumeCounts> volumes = new ArrayList<>();
+        for (VolumeId volume : busy) {
+            IoSample sample = owned.getOrDefault(volume, IoSample.NONE);
+            volumes.add(
+                    new StatisticsSchemas.VolumeCounts(
+                            volume.value(),
+                            sample.queueDepth(),
+                            counts(sample.of(IoKind.READ)),
+                            counts(sample.of(IoKind.WRITE)),
+                            counts(sample.of(IoKind.OTHER)),
+                            stages.getOrDefault(volume, List.of())));
+        }
+        return new StatisticsSchemas.OwnerCounts(
+                local.self().node().value(),
+                Long.toHexString(local.self().incarnation()),
+                local.clockNanos(),
+                volumes);
+    }
+
+    private static StatisticsSchemas.IoCounts counts(IoSample.Done done) {
+        List<Long> buckets = new ArrayList<>();
+        done.buckets()
+                .forEach((bucket, count) -> {
+                    buckets.add((long) bucket);
+                    buckets.add(count);
+                });
+        return new StatisticsSchemas.IoCounts(done.bytes(), done.nanos(), buckets);
+    }
+
+    private static IoSample sample(StatisticsSchemas.VolumeCounts counts) {
+        Map<IoKind, IoSample.Done> byKind = new EnumMap<>(IoKind.class);
+        byKind.put(IoKind.READ, done(counts.reads()));
+        byKind.put(IoKind.WRITE, done(counts.writes()));
+        byKind.put(IoKind.OTHER, done(counts.others()));
+        return new IoSample(counts.queueDepth(), byKind);
+    }
+
+    private static IoSample.Done done(StatisticsSchemas.IoCounts counts) {
+        SortedMap<Integer, Long> buckets = new TreeMap<>();
+        for (int i = 0; i + 1 < counts.buckets().size(); i += 2) {
+            buckets.put(counts.buckets().get(i).intValue(), counts.buckets().get(i + 1));
+        }
+        return new IoSample.Done(counts.bytes(), counts.nanos(), buckets);
+    }
+
+    private static SortedMap<VolumeId, IoSample> samples(StatisticsSchemas.OwnerCounts counts) {
+        SortedMap<VolumeId, IoSample> samples = new TreeMap<>();
+        counts.volumes().forEach(v -> samples.put(new VolumeId(v.volume()), sample(v)));
+        return samples;
+    }
+
+    /** Sums over volumes or nodes; each node has its own sampling interval. */
+    private static final class Totals {
+        private final Map<IoKind, Double> perSecond = new EnumMap<>(IoKind.class);
+        private final Map<IoKind, Double> bytesPerSecond = new EnumMap<>(IoKind.class);
+        private IoSample total = IoSample.NONE;
+        private IoSample recent = IoSample.NONE;
+        private StageSums stages = StageSums.NONE;
+
+        void add(Counted counts, VolumeId volume) {
+            IoSample interval = counts.recent().getOrDefault(volume, IoSample.NONE);
+            total = total.plus(counts.total().getOrDefault(volume, IoSample.NONE));
+            recent = recent.plus(interval);
+            stages = stages.plus(counts.stages().getOrDefault(volume, StageSums.NONE));
+            for (IoKind kind : IoKind.values()) {
+                IoSample.Done done = interval.of(kind);
+                perSecond.merge(kind, done.operations() / counts.seconds(), Double::sum);
+                bytesPerSecond.merge(kind, done.bytes() / counts.seconds(), Double::sum);
+            }
+        }
+
+        int queueDepth() {
+            return total.queueDepth();
+        }
+
+        StatisticsSchemas.IoActivity of(IoKind kind) {
+            IoSample.Done done = recent.of(kind);
+            long operations = done.operations();
+            boolean isIdle = operations == 0;
+            return new StatisticsSchemas.IoActivity(
+                    rounded(perSecond.getOrDefault(kind, 0.0)),
+                    rounded(bytesPerSecond.getOrDefault(kind, 0.0)),
+                    isIdle ? null : millis(done.nanos() / operations),
+                    isIdle ? null : millis(done.withinNanos(0.5)),
+                    isIdle ? null : millis(done.withinNanos(0.9)),
+                    isIdle ? null : millis(done.withinNanos(0.99)),
+                    isIdle ? null : millis(done.withinNanos(0.999)),
+                    total.of(kind).operations(),
+                    total.of(kind).bytes(),
+                    isIdle || kind == IoKind.OTHER ? null : stages.of(kind == IoKind.READ));
+        }
+
+        private static double rounded(double value) {
+            return Math.round(value * 10) / 10.0;
+        }
+
+        private static double millis(long nanos) {
+            return Math.round(nanos / NANOS_PER_MILLI * 1000) / 1000.0;
+        }
+    }
+}

@@ -1,0 +1,436 @@
+package io.ashlar.node.api.snapshots;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
+import io.ashlar.common.PgId;
+import io.ashlar.common.Shard;
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiRequest;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ChangeRequest;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ChunkChanges;
+import io.ashlar.replication.ChunkPage;
+import io.ashlar.replication.PgReply;
+import io.ashlar.replication.PgRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the data of snapshots and their differences. Any node serves this from the placement
+ * groups, one page or piece per request, so the volume's size does not matter.
+ */
+public final class SnapshotContents {
+    /** Maximum data bytes per response. */
+    public static final int PIECE_BYTES_MAX = Sizes.PAYLOAD_BYTES_MAX;
+
+    /** Header with the CRC-32C of a piece, eight hexadecimal digits. */
+    static final String CHECKSUM_HEADER = "Ashlar-Crc32c";
+
+    static final String BINARY = "application/octet-stream";
+
+    private static final int EXTENTS_MAX = 10_000;
+    private static final int TIMEOUT_SECONDS = 30;
+
+    /** How long one request scans for data; below the client's timeout. */
+    private static final Duration SCAN_MAX = Duration.ofSeconds(10);
+
+    /** Runs callbacks on the calling thread; they only wake the waiting handler. */
+    private static final Shard ANY_THREAD =
+            new Shard() {
+                @Override
+                public boolean isCurrent() {
+                    return true;
+                }
+
+                @Override
+                public void execute(Runnable task) {
+                    task.run();
+                }
+
+                @Override
+                public Cancellable schedule(long delayNanos, Runnable task) {
+                    throw new UnsupportedOperationException("nothing is scheduled here");
+                }
+            };
+
+    /**
+     * A volume's contents at some time.
+     *
+     * @param layer the newest layer
+     * @param bytes the volume's size at that time
+     */
+    private record Found(VolumeRecord volume, long layer, long bytes) {
+        ChunkId chunk(long index) {
+            return new ChunkId(volume.id(), layer, index);
+        }
+    }
+
+    private final ControlAccess control;
+    private final BlockGroups groups;
+    private final TransferThrottle throttle;
+
+    public SnapshotContents(ControlAccess control, BlockGroups groups, TransferThrottle throttle) {
+        this.control = control;
+        this.groups = groups;
+        this.throttle = throttle;
+    }
+
+    public void addRoutes(Routes routes, ExportAudit exports) {
+        String one = "/v1/volumes/{volume}/snapshots/{snapshot}";
+        routes.get(
+                one + "/extents",
+                (r, p) -> ApiResponse.ok(extents(p.get("volume"), p.get("snapshot"), r)));
+        routes.get(
+                "/v1/volumes/{volume}/space",
+                (r, p) -> ApiResponse.ok(usedSpace(p.get("volume"), r)));
+        routes.get(
+                one + "/space",
+                (r, p) -> ApiResponse.ok(ownSpace(p.get("volume"), p.get("snapshot"), r)));
+        routes.addData(
+                "GET",
+                one + "/data",
+                (r, p) -> {
+                    ApiResponse data = data(p.get("volume"), p.get("snapshot"), r);
+                    exports.onRead(r);
+                    return data;
+                });
+    }
+
+    private static Found find(ControlState state, String volume, String name) {
+        VolumeRecord record = VolumeHandlers.named(state, volume);
+        SnapshotRecord snapshot =
+                byId(state, record, name).orElseGet(() -> SnapshotHandlers.named(record, name));
+        return new Found(record, snapshot.layer(), snapshot.bytes());
+    }
+
+    /** Long exports name snapshots by id, because a name can be reused. */
+    private static Optional<SnapshotRecord> byId(
+            ControlState state, VolumeRecord volume, String id) {
+        return volume.layers().snapshots().values().stream()
+                .filter(each ->
+                        SnapshotHandlers.snapshotId(state, volume, each).toString().equals(id))
+                .findFirst();
+    }
+
+    // ---- extents
+
+    /** One page of allocated extents, or of differences from another snapshot. */
+    SnapshotSchemas.Extents extents(String volume, String name, ApiRequest request) {
+        ControlState state = control.current();
+        Found found = find(state, volume, name);
+        String from = request.query("from");
+        Found base = from == null ? null : base(state, found.volume(), from);
+        int limit = request.query("limit", 1, EXTENTS_MAX, EXTENTS_MAX);
+        long offset = request.query("offset", found.bytes());
+        return extents(state, found, base, offset, limit);
+    }
+
+    /**
+     * Where a volume differs from one of its snapshots. No host may be writing to it.
+     *
+     * @param layer the snapshot's newest layer
+     * @param offset where to start
+     */
+    SnapshotSchemas.Extents sinceBase(
+            ControlState state, VolumeRecord volume, long layer, long offset) {
+        Found now = new Found(volume, volume.layer(), volume.bytes());
+        return extents(state, now, new Found(volume, layer, volume.bytes()), offset, 1);
+    }
+
+    /**
+     * Whether two snapshots of a volume may differ at or after an offset.
+     *
+     * @param offset in bytes
+     */
+    public boolean mayDiffer(
+            ControlState state,
+            VolumeRecord volume,
+            SnapshotRecord newer,
+            SnapshotRecord older,
+            long offset) {
+        Found found = new Found(volume, newer.layer(), newer.bytes());
+        Found base = new Found(volume, older.layer(), older.bytes());
+        for (Long next = offset; next != null; ) {
+            SnapshotSchemas.Extents page = extents(state, found, base, next, 1);
+            if (!page.extents().isEmpty()) {
+                return true;
+            }
+            next = page.next();
+        }
+        return false;
+    }
+
+    /**
+     * The first non-zero data of a snapshot at or after an offset; null if there is none.
+     *
+     * @param offset in bytes
+     */
+    public @Nullable Long firstData(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot, long offset) {
+        Found found = new Found(volume, snapshot.layer(), snapshot.bytes());
+        long end = System.nanoTime() + SCAN_MAX.toNanos();
+        for (Long next = offset; next != null; ) {
+            ChangeRequest.checkTimeOfCurrent();
+            SnapshotSchemas.Extents page = extents(state, found, null, next, EXTENTS_MAX);
+            for (SnapshotSchemas.Extent extent : page.extents()) {
+                long stop = extent.offset() + extent.length();
+                for (long at = extent.offset(); at < stop; at += PIECE_BYTES_MAX) {
+                    if (System.nanoTime() > end) {
+                        throw new ApiException(
+                                409,
+                                "too_much",
+                                "there is too much data to scan beyond byte " + at,
+                                "discard it from a host ('fstrim', 'blkdiscard'), or use"
+                                        + " --discard-data");
+                    }
+                    int length = (int) Math.min(PIECE_BYTES_MAX, stop - at);
+                    if (read(state, found, at, length).body().length > 0) {
+                        return at;
+                    }
+                }
+            }
+            next = page.next();
+        }
+        return null;
+    }
+
+    /** A snapshot by its name, or of another volume as VOLUME@SNAPSHOT. */
+    private static Found base(ControlState state, VolumeRecord volume, String from) {
+        int at = from.indexOf('@');
+        Found base =
+                at < 0
+                        ? find(state, volume.name(), from)
+                        : find(state, from.substring(0, at), from.substring(at + 1));
+        VolumeRecord other = base.volume();
+        boolean liesAlike =
+                other.pool() == volume.pool()
+                        && other.base() == volume.base()
+                        && other.chunkBytes() == volume.chunkBytes();
+        if (!liesAlike) {
+            throw ApiException.invalid(
+                    "volumes " + other.name() + " and " + volume.name() + " have nothing in common",
+                    "compare snapshots of one volume, or of a volume and its clones");
+        }
+        return base;
+    }
+
+    private SnapshotSchemas.Extents extents(
+            ControlState state, Found found, @Nullable Found base, long offset, int limit) {
+        Page page =
+                scan(
+                        state,
+                        found,
+                        offset,
+                        (pg, chunk, count) ->
+                                new PgRequest.ListChanges(
+                                        pg,
+                                        found.chunk(chunk),
+                                        count,
+                                        Optional.ofNullable(base).map(b -> b.chunk(chunk))));
+        int chunkBytes = found.volume().chunkBytes();
+        ExtentList extents = new ExtentList(offset, found.bytes(), limit);
+        page.chunks().forEach((index, chunk) -> extents.add(index * chunkBytes, chunkBytes, chunk));
+        return extents.page(page.end());
+    }
+
+    /** Allocated space in one page of a volume; chunks of the first layer count in full. */
+    SnapshotSchemas.SpacePart usedSpace(String volume, ApiRequest request) {
+        ControlState state = control.current();
+        VolumeRecord record = VolumeHandlers.named(state, volume);
+        Found now = new Found(record, record.layer(), record.bytes());
+        return space(
+                state,
+                now,
+                request,
+                (pg, chunk, count) ->
+                        new PgRequest.ListChanges(pg, now.chunk(chunk), count, Optional.empty()));
+    }
+
+    /** Space that only this snapshot references, in one page of the volume. */
+    SnapshotSchemas.SpacePart ownSpace(String volume, String name, ApiRequest request) {
+        ControlState state = control.current();
+        Found found = find(state, volume, name);
+        return space(
+                state,
+                found,
+                request,
+                (pg, chunk, count) -> new PgRequest.ListOwn(pg, found.chunk(chunk), count));
+    }
+
+    private SnapshotSchemas.SpacePart space(
+            ControlState state, Found found, ApiRequest request, Query question) {
+        Page page = scan(state, found, request.query("offset", found.bytes()), question);
+        long blocks = 0;
+        for (ChunkChanges chunk : page.chunks().values()) {
+            blocks += chunk.data().cardinality();
+        }
+        return new SnapshotSchemas.SpacePart(
+                blocks * Sizes.BLOCK_BYTES, page.end() < found.bytes() ? page.end() : null);
+    }
+
+    private interface Query {
+        PgRequest about(PgId pg, long chunk, int count);
+    }
+
+    /**
+     * The groups' replies for a range of chunks.
+     *
+     * @param end the byte offset up to which they are complete
+     */
+    private record Page(SortedMap<Long, ChunkChanges> chunks, long end) {}
+
+    /**
+     * Asks all groups in parallel for their next allocated chunks. The page ends where the shortest
+     * reply ends.
+     */
+    private Page scan(ControlState state, Found found, long offset, Query question) {
+        VolumeRecord volume = found.volume();
+        int chunkBytes = volume.chunkBytes();
+        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        int groups = pool.pgCount();
+        long first = offset / chunkBytes;
+        long end = Math.ceilDiv(found.bytes(), chunkBytes);
+        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        for (long chunk = first; chunk < Math.min(end, first + groups); chunk++) {
+            int count = ChunkPage.count(chunk, end, groups);
+            asked.add(ask(question.about(volume.placementGroup(chunk, pool), chunk, count)));
+        }
+        TreeMap<Long, ChunkChanges> chunks = new TreeMap<>();
+        for (CompletableFuture<PgReply> each : asked) {
+            ChunkPage page = ChunkPage.decode(done(await(each)).data());
+            page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
+            end = Math.min(end, page.next());
+        }
+        return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
+    }
+
+    // ---- data
+
+    /** A piece of a snapshot's data; 204 if it is all zeros. */
+    ApiResponse data(String volume, String name, ApiRequest request) {
+        ControlState near = control.newest();
+        boolean isKnown =
+                near.volumeNamed(volume).flatMap(record -> byId(near, record, name)).isPresent();
+        ControlState state = isKnown ? near : control.current();
+        Found found = find(state, volume, name);
+        long bytes = found.bytes();
+        long offset = request.query("offset", bytes);
+        int length = request.query("length", 1, PIECE_BYTES_MAX, PIECE_BYTES_MAX);
+        if (offset % Sizes.BLOCK_BYTES != 0 || length % Sizes.BLOCK_BYTES != 0) {
+            throw ApiException.invalid(
+                    length + " bytes at " + offset, "give multiples of " + Sizes.BLOCK_BYTES);
+        }
+        int left = (int) Math.min(length, bytes - offset);
+        return throttle.run(() -> read(state, found, offset, left));
+    }
+
+    private ApiResponse read(ControlState state, Found found, long offset, int length) {
+        VolumeRecord volume = found.volume();
+        Pool pool = java.util.Objects.requireNonNull(state.pools().get(volume.pool()));
+        List<CompletableFuture<PgReply>> asked = new ArrayList<>();
+        for (long at = offset; at < offset + length; ) {
+            long chunk = at / volume.chunkBytes();
+            int inChunk = (int) (at % volume.chunkBytes());
+            int part = (int) Math.min(volume.chunkBytes() - inChunk, offset + length - at);
+            PgId pg = volume.placementGroup(chunk, pool);
+            asked.add(ask(new PgRequest.ReadSnapshot(pg, found.chunk(chunk), inChunk, part)));
+            at += part;
+        }
+        byte[] piece = new byte[length];
+        int at = 0;
+        int checksum = 0;
+        boolean isZero = true;
+        for (CompletableFuture<PgReply> each : asked) {
+            PgReply.Done part = done(await(each));
+            for (int block : part.checksums()) {
+                // Combine the stored checksums, so that the check is end to end.
+                checksum = Crc32c.combine(checksum, block, Sizes.BLOCK_BYTES);
+            }
+            isZero = isZero && part.data().isZero();
+            part.data().copyTo(0, piece, at, part.data().length());
+            at += part.data().length();
+        }
+        return isZero
+                ? ApiResponse.empty()
+                : new ApiResponse(
+                        200,
+                        BINARY,
+                        piece,
+                        Map.of(CHECKSUM_HEADER, String.format(Locale.ROOT, "%08x", checksum)));
+    }
+
+    // ---- placement group requests
+
+    private CompletableFuture<PgReply> ask(PgRequest request) {
+        var done = new CompletableFuture<PgReply>();
+        Shard.Cancellable asked = groups.submit(request, ANY_THREAD, done::complete);
+        return done.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        asked.cancel();
+                    }
+                });
+    }
+
+    private static PgReply await(CompletableFuture<PgReply> asked) {
+        try {
+            return asked.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw slow();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw slow();
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    private static PgReply.Done done(PgReply reply) {
+        return switch (reply) {
+            case PgReply.Done done -> done;
+            case PgReply.Refused refused ->
+                    throw new ApiException(
+                            409,
+                            "stale",
+                            "the snapshot cannot be read: " + refused.reason(),
+                            "look whether it is still there with 'ashlar snapshot list'");
+            case PgReply.Unrecovered lost ->
+                    throw new ApiException(
+                            500,
+                            "lost",
+                            "a part of the snapshot is lost: " + lost.reason(),
+                            "'ashlar scrub status' tells what is; restore it from a backup");
+            default -> throw slow();
+        };
+    }
+
+    private static ApiException slow() {
+        return new ApiException(
+                503,
+                "no_primary",
+                "a placement group does not answer",
+                "'ashlar status' tells which is unavailable, and why; try again");
+    }
+}

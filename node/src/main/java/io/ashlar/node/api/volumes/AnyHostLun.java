@@ -1,0 +1,37 @@
+package io.ashlar.node.api.volumes;
+
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.node.api.ApiException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code anyHost} and {@code lun} fields of a create or clone request.
+ *
+ * @param fixed the requested LUN, or -1
+ * @param isAutomatic whether the state machine picks the LUN, so that parallel requests never clash
+ */
+public record AnyHostLun(int fixed, boolean isAutomatic) {
+    /**
+     * @param anyHost defaults to true if there is a LUN
+     */
+    public static AnyHostLun of(@Nullable Boolean anyHost, @Nullable Integer lun) {
+        if (lun == null) {
+            return new AnyHostLun(-1, Boolean.TRUE.equals(anyHost));
+        }
+        if (Boolean.FALSE.equals(anyHost)) {
+            throw ApiException.invalid(
+                    "'lun' without 'anyHost'",
+                    "set anyHost, or map the volume to hosts one by one");
+        }
+        if (lun < 0 || lun > Limits.LUN_MAX) {
+            throw ApiException.invalid("LUN " + lun, "give a LUN in 0 to " + Limits.LUN_MAX);
+        }
+        return new AnyHostLun(lun, false);
+    }
+
+    /** The command to submit for {@code create}, which was built with {@link #fixed}. */
+    public Command assign(Command create) {
+        return isAutomatic ? new Command.CreateForEveryHost(create) : create;
+    }
+}

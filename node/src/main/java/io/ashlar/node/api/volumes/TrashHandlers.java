@@ -1,0 +1,126 @@
+package io.ashlar.node.api.volumes;
+
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTraits.Trashed;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Requests about volumes that were deleted and can still be restored. */
+public final class TrashHandlers {
+    private static final String ID = "id:";
+
+    private final ControlAccess control;
+    private final VolumeHandlers volumes;
+
+    public TrashHandlers(ControlAccess control, VolumeHandlers volumes) {
+        this.control = control;
+        this.volumes = volumes;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.numbered("/v1/trash", r -> list(), VolumeSchemas.TrashedVolume::id);
+        routes.add(
+                "POST",
+                "/v1/trash/{volume}/restore",
+                (r, p) ->
+                        ApiResponse.ok(
+                                restore(
+                                        p.get("volume"),
+                                        r.body(VolumeSchemas.RestoreVolume.class))));
+        routes.add(
+                "DELETE",
+                "/v1/trash/{volume}",
+                (r, p) -> {
+                    purge(p.get("volume"));
+                    return ApiResponse.empty();
+                });
+    }
+
+    List<VolumeSchemas.TrashedVolume> list() {
+        ControlState state = control.current();
+        return trashed(state).stream().map(volume -> view(state, volume)).toList();
+    }
+
+    private static List<VolumeRecord> trashed(ControlState state) {
+        return state.volumes().values().stream().filter(VolumeRecord::isTrashed).toList();
+    }
+
+    private static VolumeSchemas.TrashedVolume view(ControlState state, VolumeRecord volume) {
+        Trashed trashed = volume.traits().trashed().orElseThrow();
+        Pool pool = state.pools().get(volume.pool());
+        Instant until = Instant.ofEpochMilli(System.currentTimeMillis() + trashed.leftMillis());
+        return new VolumeSchemas.TrashedVolume(
+                volume.id().value(),
+                volume.name(),
+                pool == null ? "" : pool.name(),
+                volume.bytes(),
+                volume.traits().labels(),
+                Instant.ofEpochMilli(trashed.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
+                until.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+
+    /** Restores a volume from the trash, and returns it. */
+    VolumeSchemas.Volume restore(String which, VolumeSchemas.RestoreVolume request) {
+        VolumeRecord volume = one(which);
+        String name = request.name() == null ? volume.name() : request.name();
+        control.submit(new Command.RestoreVolume(volume.id(), name));
+        return volumes.show(name);
+    }
+
+    /** Deletes a trashed volume permanently. */
+    void purge(String which) {
+        VolumeRecord volume = one(which);
+        control.submit(
+                new Command.PurgeVolume(
+                        volume.id(), volume.traits().trashed().orElseThrow().millis()));
+    }
+
+    /**
+     * Finds a trashed volume by id or name. Names may repeat or look like ids; the prefix {@value
+     * #ID}, which no name can have, selects an id.
+     */
+    private VolumeRecord one(String which) {
+        List<VolumeRecord> all = trashed(control.current());
+        List<VolumeRecord> found =
+                all.stream()
+                        .filter(v ->
+                                v.name().equals(which)
+                                        || id(v).equals(which)
+                                        || (ID + id(v)).equals(which))
+                        .toList();
+        if (found.isEmpty()) {
+            throw ApiException.notFound(
+                    "there is no volume '" + which + "' in the trash",
+                    "list what is there with 'ashlar volume trash'");
+        }
+        if (found.size() > 1) {
+            throw new ApiException(
+                    409,
+                    "ambiguous",
+                    "'" + which + "' can be one of " + found.size() + " volumes in the trash",
+                    "name one by its id: "
+                            + found.stream()
+                                    .map(v ->
+                                            (all.stream().anyMatch(o -> o.name().equals(id(v)))
+                                                            ? ID
+                                                            : "")
+                                                    + id(v))
+                                    .collect(Collectors.joining(", ")));
+        }
+        return found.getFirst();
+    }
+
+    private static String id(VolumeRecord volume) {
+        return Long.toString(volume.id().value());
+    }
+}

@@ -1,0 +1,299 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.Reason;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.configuration.Directories;
+import io.ashlar.node.identity.NodeDirectory;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides at start what to do with each data directory. A device is known by the identity on its
+ * disk, so disks may change mount points. The path at which a device was last seen is only used to
+ * match a directory without a readable identity to a device.
+ *
+ * <p>Examines all directories together and writes nothing, so a refused start changes nothing.
+ */
+final class DeviceLayout {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceLayout.class);
+
+    /**
+     * Prefix of a marker file, followed by a device's id: the operator confirms that the directory
+     * is a new disk. A node cannot tell that from the mount point of a disk that is not mounted.
+     */
+    private static final String REPLACES = "replaces-";
+
+    private static final String RESTART = ", then restart the node";
+
+    /** The action for one directory. */
+    sealed interface Action {
+        /** It holds this device. */
+        record Open(DeviceId device) implements Action {}
+
+        /** It holds, or is matched to, an unusable device. */
+        record LeaveOut(DeviceId device, String reason) implements Action {}
+
+        /**
+         * It stands for a device that has not failed, but is not mounted or not accessible. Nothing
+         * is written there, and a later start uses the device again.
+         *
+         * @param reason includes the remedy
+         */
+        record Absent(DeviceId device, String reason) implements Action {}
+
+        /** It is new, and no device is missing. */
+        record Format() implements Action {}
+
+        /**
+         * The operator has confirmed that it is a new disk.
+         *
+         * @param replaced the device that is gone for good, unless it has only moved
+         */
+        record FormatConfirmed(Path marker, Optional<DeviceId> replaced) implements Action {}
+
+        default boolean formats() {
+            return this instanceof Format || this instanceof FormatConfirmed;
+        }
+    }
+
+    private final NodeDirectory directory;
+    private final List<Path> paths;
+    private final MountTable mounts;
+    private final Map<DeviceId, Path> lastSeen;
+    private final Map<DeviceId, Path> found = new LinkedHashMap<>();
+    private final Map<Path, DeviceException> unreadable = new HashMap<>();
+    private final Map<Path, Action> actions = new HashMap<>();
+
+    /** Known devices that were not found, and are not yet matched to a directory. */
+    private final List<DeviceId> missing = new ArrayList<>();
+
+    private DeviceLayout(NodeDirectory directory, List<Path> paths, MountTable mounts) {
+        this.directory = directory;
+        this.mounts = mounts;
+        this.paths = paths;
+        this.lastSeen = directory.devices();
+    }
+
+    /**
+     * Returns an action for each path, in the order of the paths.
+     *
+     * @throws OperatorException if a new directory may be a bare mount point, or a disk is there
+     *     twice
+     * @throws DeviceException if an identity cannot be read, and no known device is missing
+     */
+    static SequencedMap<Path, Action> plan(
+            NodeDirectory directory, List<Path> paths, MountTable mounts) {
+        return new DeviceLayout(directory, paths, mounts).plan();
+    }
+
+    private SequencedMap<Path, Action> plan() {
+        paths.forEach(this::identify);
+        lastSeen.keySet().stream().filter(id -> !found.containsKey(id)).forEach(missing::add);
+        // A failed device that was taken out of the configuration is expected nowhere.
+        missing.removeIf(id -> hasFailed(id) && !isConfigured(id));
+        missing.sort(Comparator.comparing(this::hasFailed).thenComparing(id -> !isConfigured(id)));
+
+        // From the strongest evidence to the weakest.
+        found.forEach(this::planFound);
+        undecided().forEach(this::planConfirmed);
+        undecided().forEach(this::planByPath);
+        undecided().forEach(this::planRest);
+
+        for (DeviceId id : missing) {
+            LOG.warn("device {}, last seen in {}, is in no data directory", id, lastSeen.get(id));
+        }
+        SequencedMap<Path, Action> plan = new LinkedHashMap<>();
+        paths.forEach(path -> plan.put(path, actions.get(path)));
+        return plan;
+    }
+
+    private void identify(Path path) {
+        try {
+            RocksChunkDevice.identify(path).ifPresent(id -> noteFound(id, path));
+        } catch (DeviceException e) {
+            unreadable.put(path, e);
+        }
+    }
+
+    private void noteFound(DeviceId id, Path path) {
+        Path other = found.putIfAbsent(id, path);
+        if (other != null) {
+            throw OperatorException.start(
+                    ("%s and %s both hold device %s; one disk is mounted twice, or one is a copy:"
+                                    + " mount each disk once, and leave out the copy")
+                            .formatted(other, path, id));
+        }
+    }
+
+    private void planFound(DeviceId id, Path path) {
+        Optional<DeviceId> former = lastSeenIn(path).filter(missing::contains);
+        if (!lastSeen.containsKey(id) && former.isPresent() && hasFailed(former.get())) {
+            // A used disk in place of a failed one waits for 'device replace', as an empty one
+            // does.
+            standFor(path, former.get());
+            return;
+        }
+        actions.put(
+                path,
+                directory
+                        .failureOf(id)
+                        .<Action>map(reason -> new Action.LeaveOut(id, reason))
+                        .orElseGet(() -> openIfWritable(id, path)));
+    }
+
+    /** A read-only file system is how ext4 reacts to a failing disk; a wrong mode is a mistake. */
+    private static Action openIfWritable(DeviceId id, Path path) {
+        Optional<String> problem = Directories.problem(path);
+        if (problem.isEmpty()) {
+            return new Action.Open(id);
+        }
+        if (Directories.isReadOnly(path)) {
+            return new Action.Absent(id, problem.get() + RESTART);
+        }
+        throw OperatorException.configuration(problem.get());
+    }
+
+    private void planConfirmed(Path path) {
+        if (unreadable.containsKey(path) || whyNotFormat(path, mounts).isPresent()) {
+            return;
+        }
+        for (DeviceId id : lastSeen.keySet()) {
+            if (Files.exists(marker(path, id))) {
+                Optional<DeviceId> replaced =
+                        missing.remove(id) ? Optional.of(id) : Optional.empty();
+                actions.put(path, new Action.FormatConfirmed(marker(path, id), replaced));
+                return;
+            }
+        }
+    }
+
+    private void planByPath(Path path) {
+        lastSeenIn(path).filter(missing::contains).ifPresent(id -> standFor(path, id));
+    }
+
+    private void planRest(Path path) {
+        if (!missing.isEmpty()) {
+            standFor(path, missing.getFirst());
+            return;
+        }
+        DeviceException problem = unreadable.get(path);
+        if (problem != null) {
+            throw problem;
+        }
+        Optional<DeviceId> moved = lastSeenIn(path);
+        if (moved.isPresent()) {
+            throw OperatorException.start(
+                    ("%s is empty, device %s was there and has moved; mount a disk there, or remove"
+                                    + " the directory from dataDirectories; %s")
+                            .formatted(path, moved.get(), howToConfirm(path, moved.get())));
+        }
+        Optional<String> obstacle = whyNotFormat(path, mounts).or(this::absentDevice);
+        if (obstacle.isPresent()) {
+            throw OperatorException.start(path + " is not formatted: " + obstacle.get());
+        }
+        actions.put(path, new Action.Format());
+    }
+
+    /** An absent disk may be meant for any empty directory. */
+    private Optional<String> absentDevice() {
+        return paths.stream()
+                .map(actions::get)
+                .filter(Action.Absent.class::isInstance)
+                .map(action -> ((Action.Absent) action).device())
+                .findFirst()
+                .map(id ->
+                        "device "
+                                + id
+                                + " is missing; mount or replace its disk before you add another");
+    }
+
+    /** Returns the problem and its remedy if no device may be created in the directory. */
+    static Optional<String> whyNotFormat(Path path, MountTable mounts) {
+        return mounts.missingMount(path).or(() -> Directories.problem(path));
+    }
+
+    /**
+     * Matches a directory to a missing device. That is a guess, so it is never recorded as a
+     * failure: the device is used again if its disk reappears.
+     */
+    private void standFor(Path path, DeviceId id) {
+        missing.remove(id);
+        Optional<String> failure = directory.failureOf(id);
+        DeviceException problem = unreadable.get(path);
+        if (failure.isPresent()) {
+            actions.put(path, new Action.LeaveOut(id, failure.get()));
+        } else if (problem == null) {
+            actions.put(path, new Action.Absent(id, whyAbsent(path, id)));
+        } else if (problem.isDeviceBroken()) {
+            actions.put(path, new Action.LeaveOut(id, String.valueOf(problem.getMessage())));
+        } else if (problem.getCause() instanceof IOException cause
+                && !(cause instanceof AccessDeniedException)) {
+            String reason = "%s cannot be read (%s); check its disk";
+            actions.put(
+                    path,
+                    new Action.Absent(id, reason.formatted(path, Reason.of(cause)) + RESTART));
+        } else {
+            throw problem;
+        }
+    }
+
+    private String whyAbsent(Path path, DeviceId id) {
+        Optional<String> missingMount = mounts.missingMount(path);
+        if (missingMount.isPresent()) {
+            return missingMount.get() + RESTART;
+        }
+        Optional<String> problem = Directories.problem(path);
+        if (problem.isPresent()) {
+            return "its disk is not mounted or not accessible: " + problem.get() + RESTART;
+        }
+        return "%s is empty; mount its disk%s; %s".formatted(path, RESTART, howToConfirm(path, id));
+    }
+
+    /** The advice for an operator whose empty directory is a new disk. Ends with a command. */
+    static String howToConfirm(Path path, DeviceId id) {
+        String quoted = marker(path, id).toString().replace("'", "'\\''");
+        return "if it is a new disk, confirm that before the next start: touch '" + quoted + "'";
+    }
+
+    /**
+     * Directories without an action. Those that held a device come first, as the likelier match for
+     * a missing one.
+     */
+    private List<Path> undecided() {
+        return paths.stream()
+                .filter(path -> !actions.containsKey(path))
+                .sorted(Comparator.comparing(path -> !lastSeen.containsValue(path)))
+                .toList();
+    }
+
+    private Optional<DeviceId> lastSeenIn(Path path) {
+        return lastSeen.keySet().stream().filter(id -> path.equals(lastSeen.get(id))).findFirst();
+    }
+
+    private boolean hasFailed(DeviceId id) {
+        return directory.failureOf(id).isPresent();
+    }
+
+    private boolean isConfigured(DeviceId id) {
+        return paths.contains(lastSeen.get(id));
+    }
+
+    private static Path marker(Path path, DeviceId id) {
+        return path.resolve(REPLACES + id);
+    }
+}

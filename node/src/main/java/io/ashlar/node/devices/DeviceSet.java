@@ -1,0 +1,407 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.RandomSource;
+import io.ashlar.common.Reason;
+import io.ashlar.node.OperatorException;
+import io.ashlar.node.api.local.LocalDevice;
+import io.ashlar.node.configuration.NodeConfiguration;
+import io.ashlar.node.devices.DeviceLayout.Action;
+import io.ashlar.node.identity.NodeDirectory;
+import io.ashlar.node.startup.Preflight;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's devices, one per data directory. A device with a failed disk or corrupt contents is
+ * left out while the others continue. Its failure is recorded durably, so no later process uses it,
+ * and its files stay untouched until an operator replaces it. Thread-safe; all methods block.
+ */
+public final class DeviceSet implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceSet.class);
+
+    private static final class Slot {
+        final Path path;
+        @Nullable DeviceId id;
+        volatile @Nullable ChunkDevice device; // also read without the lock
+        @Nullable String failure;
+        boolean isAbsent;
+        boolean isBusy;
+
+        Slot(Path path) {
+            this.path = path;
+        }
+    }
+
+    private final NodeConfiguration configuration;
+    private final NodeDirectory directory;
+    private final MountTable mounts;
+    private final int indexFiles;
+    private final Clock clock;
+    private final RandomSource random;
+    private final List<Slot> slots = new ArrayList<>(); // filled before publication
+
+    /** Pool ids; read by the threads of all devices. */
+    private volatile Set<Integer> compressedPools = Set.of();
+
+    private DeviceSet(
+            NodeConfiguration configuration,
+            NodeDirectory directory,
+            MountTable mounts,
+            int indexFiles,
+            Clock clock,
+            RandomSource random) {
+        this.configuration = configuration;
+        this.mounts = mounts;
+        this.directory = directory;
+        this.indexFiles = indexFiles;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /**
+     * Opens the working devices and formats new ones, as {@link DeviceLayout} decides.
+     *
+     * @param indexFiles maximum open files of each device's index
+     * @throws OperatorException if a device that is not broken cannot be opened
+     */
+    public static DeviceSet open(
+            NodeConfiguration configuration,
+            NodeDirectory directory,
+            int indexFiles,
+            Clock clock,
+            RandomSource random) {
+        return open(configuration, directory, MountTable.SYSTEM, indexFiles, clock, random);
+    }
+
+    static DeviceSet open(
+            NodeConfiguration configuration,
+            NodeDirectory directory,
+            MountTable mounts,
+            int indexFiles,
+            Clock clock,
+            RandomSource random) {
+        DeviceSet devices =
+                new DeviceSet(configuration, directory, mounts, indexFiles, clock, random);
+        boolean complete = false;
+        try {
+            devices.openAll();
+            complete = true;
+            return devices;
+        } catch (DeviceException e) {
+            throw OperatorException.start(String.valueOf(e.getMessage()), e);
+        } finally {
+            if (!complete) {
+                devices.close();
+            }
+        }
+    }
+
+    private void openAll() {
+        Map<Path, Action> plan =
+                DeviceLayout.plan(directory, configuration.dataDirectories(), mounts);
+        plan.keySet().forEach(path -> slots.add(new Slot(path)));
+        // New directories last: opening a device may still refuse the start.
+        Map<DeviceId, Path> present = new LinkedHashMap<>();
+        for (boolean formats : new boolean[] {false, true}) {
+            for (Slot slot : slots) {
+                Action action = Objects.requireNonNull(plan.get(slot.path));
+                if (action.formats() == formats) {
+                    present.put(apply(action, slot), slot.path);
+                }
+            }
+        }
+        directory.noteDevices(present);
+    }
+
+    private DeviceId apply(Action action, Slot slot) {
+        return switch (action) {
+            case Action.Open(DeviceId id) -> open(slot, id);
+            case Action.LeaveOut(DeviceId id, String reason) -> leaveOut(slot, id, reason);
+            case Action.Absent(DeviceId id, String reason) -> {
+                slot.id = id;
+                slot.failure = reason;
+                slot.isAbsent = true;
+                LOG.error("starting without device {}: {}", id, reason);
+                yield id;
+            }
+            case Action.Format() -> open(slot, format(slot.path));
+            case Action.FormatConfirmed(Path marker, Optional<DeviceId> replaced) -> {
+                replaced.ifPresent(id -> directory.noteFailure(id, "its disk was replaced"));
+                delete(marker);
+                yield open(slot, format(slot.path));
+            }
+        };
+    }
+
+    private DeviceId open(Slot slot, DeviceId id) {
+        slot.id = id;
+        try {
+            slot.device = openDevice(slot.path);
+        } catch (DeviceException e) {
+            if (!e.isDeviceBroken()) {
+                throw e; // the disk works, but is misconfigured
+            }
+            fail(slot, String.valueOf(e.getMessage()));
+        }
+        return id;
+    }
+
+    private DeviceId leaveOut(Slot slot, DeviceId id, String reason) {
+        slot.id = id;
+        slot.failure = reason;
+        LOG.error(
+                "device {} in {} is not used, since it has failed: {}; 'ashlar device replace"
+                        + " {} {}' puts a new one in its place",
+                id,
+                slot.path,
+                reason,
+                configuration.node().value(),
+                id);
+        return id;
+    }
+
+    private ChunkDevice openDevice(Path path) {
+        return RocksChunkDevice.open(config(path), pool -> compressedPools.contains(pool));
+    }
+
+    /**
+     * Sets the pools whose new writes are compressed. Until the first call nothing is, which is
+     * harmless.
+     */
+    public void compress(Set<Integer> pools) {
+        compressedPools = Set.copyOf(pools);
+    }
+
+    private DeviceConfig config(Path path) {
+        return configuration.device(path, clock).withOpenFilesMax(indexFiles);
+    }
+
+    private static void delete(Path file) {
+        try {
+            Files.delete(file);
+        } catch (IOException e) {
+            throw OperatorException.start(
+                    file + " cannot be removed: " + Reason.of(e) + "; check the disk and its mode",
+                    e);
+        }
+    }
+
+    private DeviceId format(Path path) {
+        DeviceConfig config = config(path);
+        Preflight.space(configuration, "dataDirectories", path, config.reserveBytes());
+        DeviceId device = RocksChunkDevice.format(config, random);
+        LOG.info("formatted {} as device {}", path, device);
+        return device;
+    }
+
+    private void fail(Slot slot, String reason) {
+        slot.failure = reason;
+        if (slot.id != null) {
+            directory.noteFailure(slot.id, reason);
+        }
+        LOG.error("device {} in {} is taken out: {}", slot.id, slot.path, reason);
+    }
+
+    /** Takes newly failed devices out of service; returns whether there were any. */
+    public synchronized boolean takeOutFailed() {
+        boolean any = false;
+        for (Slot slot : slots) {
+            ChunkDevice device = slot.device;
+            if (slot.failure == null && device != null && device.failure().isPresent()) {
+                fail(slot, device.failure().get());
+                any = true;
+            }
+        }
+        return any;
+    }
+
+    /** The devices that are not known to have failed. */
+    public synchronized List<ChunkDevice> working() {
+        List<ChunkDevice> working = new ArrayList<>();
+        for (Slot slot : slots) {
+            if (slot.failure == null && slot.device != null) {
+                working.add(slot.device);
+            }
+        }
+        return working;
+    }
+
+    /** Bytes of writes that are queued for the disks. Does not block. */
+    public long pendingBytes() {
+        long bytes = 0;
+        for (Slot slot : slots) {
+            ChunkDevice device = slot.device;
+            bytes += device == null ? 0 : device.pendingBytes();
+        }
+        return bytes;
+    }
+
+    /** The size of each working device, in bytes. */
+    public SequencedMap<DeviceId, Long> capacities() {
+        LinkedHashMap<DeviceId, Long> capacities = new LinkedHashMap<>();
+        for (ChunkDevice device : working()) {
+            capacities.put(device.id(), device.space().sizeBytes());
+        }
+        return capacities;
+    }
+
+    /** All devices, including failed ones. */
+    public synchronized List<LocalDevice> all() {
+        List<LocalDevice> all = new ArrayList<>();
+        for (Slot slot : slots) {
+            if (slot.id != null) {
+                all.add(
+                        new LocalDevice(
+                                slot.id,
+                                slot.path,
+                                slot.failure == null
+                                        ? Optional.ofNullable(slot.device)
+                                        : Optional.empty(),
+                                Optional.ofNullable(slot.failure)));
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Replaces a failed device with an empty one. The directory's contents are moved aside, never
+     * deleted; a new disk may have been mounted there.
+     *
+     * @throws DeviceException if there is no such device, it works, or the directory cannot be used
+     */
+    public ChunkDevice replace(DeviceId id) {
+        Slot slot;
+        ChunkDevice old;
+        boolean isAbsent;
+        synchronized (this) {
+            slot = failedSlot(id);
+            isAbsent = slot.isAbsent;
+            slot.isBusy = true;
+            old = slot.device;
+            slot.device = null;
+        }
+        // Outside the lock, so that a hung disk does not block status requests.
+        try {
+            if (old != null) {
+                old.close();
+            }
+            checkIsNewDisk(slot.path, id, isAbsent);
+            ChunkDevice device = replace(slot.path, id);
+            synchronized (this) {
+                slot.device = device;
+                slot.id = device.id();
+                slot.failure = null;
+                slot.isAbsent = false;
+            }
+            LOG.info("device {} in {} takes the place of {}", device.id(), slot.path, id);
+            return device;
+        } finally {
+            synchronized (this) {
+                slot.isBusy = false;
+            }
+        }
+    }
+
+    private Slot failedSlot(DeviceId id) {
+        for (Slot slot : slots) {
+            if (id.equals(slot.id)) {
+                if (slot.failure == null) {
+                    throw new DeviceException("device " + id + " works; it is not replaced");
+                }
+                if (slot.isBusy) {
+                    throw new DeviceException(
+                            "device " + id + " is being replaced already; wait for that");
+                }
+                return slot;
+            }
+        }
+        throw new DeviceException(
+                "this node has no device " + id + "; 'ashlar node show' lists its devices");
+    }
+
+    /** Refuses a bare mount point, before anything is written or the device is written off. */
+    private void checkIsNewDisk(Path path, DeviceId id, boolean isAbsent) {
+        Optional<String> obstacle = DeviceLayout.whyNotFormat(path, mounts);
+        if (obstacle.isPresent()) {
+            throw new DeviceException(obstacle.get());
+        }
+        checkHoldsNoSoundDevice(path, id, isAbsent);
+        if (isAbsent && !mounts.isMountPoint(path)) {
+            throw new DeviceException(
+                    "%s is not a mount point; mount the new disk there, or %s"
+                            .formatted(path, DeviceLayout.howToConfirm(path, id)));
+        }
+    }
+
+    private ChunkDevice replace(Path path, DeviceId id) {
+        directory.noteFailure(id, "its disk was replaced");
+        RocksChunkDevice.setAside(path, id)
+                .ifPresent(aside ->
+                        LOG.warn(
+                                "what device {} held is in {}; remove it when it is not needed any"
+                                        + " more",
+                                id,
+                                aside));
+        try {
+            format(path);
+        } catch (OperatorException e) {
+            throw new DeviceException(String.valueOf(e.getMessage()), e);
+        }
+        ChunkDevice device = openDevice(path);
+        directory.noteDevices(Map.of(device.id(), path));
+        return device;
+    }
+
+    /** Another disk of this node may have been mounted there since the start. */
+    private void checkHoldsNoSoundDevice(Path path, DeviceId replaced, boolean isAbsent) {
+        DeviceId present;
+        try {
+            present = RocksChunkDevice.identify(path).orElse(null);
+        } catch (DeviceException _) {
+            return; // an unreadable identity is one of the reasons to replace a device
+        }
+        if (present == null) {
+            return;
+        }
+        if (isAbsent && present.equals(replaced)) {
+            throw new DeviceException(
+                    "the disk of device %s is back in %s; restart the node to use it"
+                            .formatted(replaced, path));
+        }
+        if (!present.equals(replaced)
+                && directory.devices().containsKey(present)
+                && directory.failureOf(present).isEmpty()) {
+            throw new DeviceException(
+                    ("%s now holds device %s, which has not failed; mount the new disk there, or"
+                                    + " restart the node if disks have changed places")
+                            .formatted(path, present));
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        for (Slot slot : slots) {
+            if (slot.device != null) {
+                slot.device.close();
+            }
+        }
+    }
+}

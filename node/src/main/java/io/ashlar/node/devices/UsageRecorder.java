@@ -1,0 +1,130 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.node.api.local.Growth;
+import io.ashlar.node.devices.UsageSamples.Sample;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Samples the devices' used space on its own thread, and keeps the samples in the file {@code
+ * usage} in the metadata directory, one per line. They are only used for forecasts: a corrupt file
+ * is discarded, and writes are not fsynced.
+ */
+public final class UsageRecorder implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(UsageRecorder.class);
+
+    /** Version 1 included other programs' files. */
+    private static final String HEADER = "ashlar-usage 2 ";
+
+    private static final int FILE_BYTES_MAX = 64 << 10;
+
+    private final Path file;
+    private final Supplier<List<ChunkDevice>> devices;
+    private final LongSupplier wallMillis;
+    private final Thread thread;
+    private volatile UsageSamples samples;
+
+    private UsageRecorder(
+            Path directory, Supplier<List<ChunkDevice>> devices, LongSupplier wallMillis) {
+        this.file = directory.resolve("usage");
+        this.devices = devices;
+        this.wallMillis = wallMillis;
+        this.samples = read(file);
+        this.thread = Thread.ofVirtual().name("usage").unstarted(this::run);
+    }
+
+    public static UsageRecorder start(
+            Path directory, Supplier<List<ChunkDevice>> devices, LongSupplier wallMillis) {
+        UsageRecorder recorder = new UsageRecorder(directory, devices, wallMillis);
+        recorder.thread.start();
+        return recorder;
+    }
+
+    public Growth growth() {
+        return samples.growth();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(UsageSamples.INTERVAL_MILLIS_MIN);
+                sample();
+            }
+        } catch (InterruptedException e) {
+            // closed
+        }
+    }
+
+    private void sample() {
+        long used = 0;
+        for (ChunkDevice device : devices.get()) {
+            used += device.space().usedBytes();
+        }
+        UsageSamples next = samples.with(new Sample(wallMillis.getAsLong(), used));
+        if (next != samples) {
+            samples = next;
+            write(file, next);
+        }
+    }
+
+    static void write(Path file, UsageSamples samples) {
+        StringBuilder text = new StringBuilder(HEADER + samples.intervalMillis() + "\n");
+        for (Sample sample : samples.all()) {
+            text.append(sample.millis()).append(' ').append(sample.usedBytes()).append('\n');
+        }
+        try {
+            Path temporary = file.resolveSibling(file.getFileName() + ".new");
+            Files.writeString(temporary, text);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} cannot be written ({}); a restart will lose the disk usage history",
+                    file,
+                    e);
+        }
+    }
+
+    static UsageSamples read(Path file) {
+        try {
+            if (!Files.exists(file) || Files.size(file) > FILE_BYTES_MAX) {
+                return UsageSamples.NONE;
+            }
+            List<String> lines = Files.readAllLines(file);
+            if (!lines.getFirst().startsWith(HEADER)) {
+                return UsageSamples.NONE;
+            }
+            long interval = Long.parseLong(lines.getFirst().substring(HEADER.length()));
+            List<Sample> all = new ArrayList<>();
+            for (String line : lines.subList(1, lines.size())) {
+                int blank = line.indexOf(' ');
+                all.add(
+                        new Sample(
+                                Long.parseLong(line.substring(0, blank)),
+                                Long.parseLong(line.substring(blank + 1))));
+            }
+            return new UsageSamples(
+                    all,
+                    Math.clamp(
+                            interval,
+                            UsageSamples.INTERVAL_MILLIS_MIN,
+                            UsageSamples.INTERVAL_MILLIS_MAX));
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("{} is damaged ({}); the disk usage history starts over", file, e.toString());
+            return UsageSamples.NONE;
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

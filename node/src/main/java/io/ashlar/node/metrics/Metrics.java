@@ -1,0 +1,282 @@
+package io.ashlar.node.metrics;
+
+import com.sun.management.ThreadMXBean;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.QueueActivity;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.MetadataClient;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.startup.NodeSecurity;
+import io.ashlar.replication.ReplicationCounters;
+import io.ashlar.replication.ReplicationNode;
+import io.ashlar.volume.VolumeCounters;
+import io.ashlar.volume.VolumeMoves;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/** The node's metrics, in Prometheus' text format. */
+public final class Metrics implements AutoCloseable {
+    private final PrometheusMeterRegistry registry =
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
+    private final MetadataClient metadata;
+    private final VolumeMoves moves;
+
+    public Metrics(
+            ProcessId self,
+            MetadataClient metadata,
+            ReplicationNode replication,
+            VolumeMoves moves) {
+        this.metadata = metadata;
+        this.moves = moves;
+        VolumeCounters volumes = moves.counters();
+        ReplicationCounters groups = replication.counters();
+        new ClassLoaderMetrics().bindTo(registry);
+        new JvmMemoryMetrics().bindTo(registry);
+        new JvmThreadMetrics().bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        new FileDescriptorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
+        garbageCollection.bindTo(registry);
+        FunctionCounter.builder("ashlar.heap.taken.bytes", this, _ -> heapTakenBytes())
+                .description("cumulative heap allocation")
+                .register(registry);
+
+        control(
+                "ashlar.control.in_touch",
+                metadata,
+                m -> m.isInTouch() ? 1 : 0,
+                "1 if in contact with a Raft leader");
+        control(
+                "ashlar.control.leader",
+                metadata,
+                m -> m.isLeader() ? 1 : 0,
+                "1 on the Raft leader");
+        control("ashlar.control.index", metadata, m -> m.state().index(), "log index of the view");
+        control(
+                "ashlar.groups.primary",
+                metadata,
+                m -> primaries(m.state(), self),
+                "placement groups of which this process is primary");
+        control(
+                "ashlar.groups.member",
+                metadata,
+                m -> memberships(m.state(), self),
+                "placement groups that this process is an in-sync member of");
+        counter("ashlar.groups.reads", groups.reads, "reads answered as primary");
+        counter("ashlar.groups.read.bytes", groups.readBytes, "bytes of these");
+        counter("ashlar.groups.writes", groups.writes, "writes and trims committed as primary");
+        counter("ashlar.groups.written.bytes", groups.writtenBytes, "bytes of these");
+        counter("ashlar.groups.fenced", groups.fenced, "requests of an older access epoch");
+        counter("ashlar.groups.stale", groups.stale, "messages of an older group epoch");
+        counter("ashlar.groups.corrupt.blocks", groups.corrupt, "blocks found corrupt");
+        counter("ashlar.groups.repaired.blocks", groups.repaired, "of these, repaired");
+        counter("ashlar.groups.scrubbed.bytes", groups.scrubbedBytes, "bytes compared by scrubs");
+        counter(
+                "ashlar.groups.inconsistent.blocks",
+                groups.inconsistent,
+                "blocks whose intact replicas differed; must be 0");
+        counter(
+                "ashlar.groups.unrecoverable.blocks",
+                groups.unrecoverable,
+                "times that a scrub found no intact replica of a block");
+        counter("ashlar.groups.learners", groups.learners, "catch-ups started, including restarts");
+        counter("ashlar.groups.copied.bytes", groups.copiedBytes, "bytes copied to learners");
+        counter(
+                "ashlar.groups.copies.held.back",
+                groups.throttled,
+                "times that a copy to a learner waited for the rate, or for the learner");
+        Gauge.builder(
+                        "ashlar.groups.copy.rate",
+                        replication.copies(),
+                        copies -> copies.bytesPerSecond())
+                .baseUnit("bytes")
+                .description("bytes per second that may be copied to learners now")
+                .register(registry);
+        Gauge.builder(
+                        "ashlar.groups.copies.in.flight",
+                        replication.copies(),
+                        copies -> copies.bytesInFlight())
+                .baseUnit("bytes")
+                .description("bytes that learners have not confirmed")
+                .register(registry);
+        counter(
+                "ashlar.groups.leads",
+                groups.primaryTerms,
+                "times that this node became a primary");
+        counter("ashlar.volumes.admitted", volumes.admitted, "parts of commands admitted as owner");
+        counter("ashlar.volumes.held", volumes.held, "parts held during planned moves");
+        counter("ashlar.volumes.forwarded", volumes.forwarded, "parts sent on to a new owner");
+        counter("ashlar.volumes.ingress.switches", volumes.ingressSwitches, "hosts' path changes");
+        counter(
+                "ashlar.volumes.taken",
+                volumes.changes,
+                "times that this node began to serve a volume");
+        counter("ashlar.volumes.moved", volumes.moved, "completed planned moves from this node");
+        counter("ashlar.volumes.not.moved", volumes.notMoved, "aborted planned moves");
+        volumes.refusals()
+                .forEach((reason, sum) ->
+                        FunctionCounter.builder(
+                                        "ashlar.volumes.refused", sum, LongAdder::doubleValue)
+                                .description("parts of commands refused by fences as owner")
+                                .tags(Tags.of("reason", reason.name().toLowerCase(Locale.ROOT)))
+                                .register(registry));
+    }
+
+    public void add(NodeSecurity security) {
+        Gauge.builder(
+                        "ashlar.certificate.expiry.timestamp",
+                        () -> security.certificateEnd().getEpochSecond())
+                .baseUnit("seconds")
+                .description("when this node's certificate expires, in Unix time")
+                .register(registry);
+    }
+
+    /** Registers a device's metrics. */
+    public void add(ChunkDevice device) {
+        Tags tags = Tags.of("device", device.id().toString());
+        Gauge.builder("ashlar.device.capacity", device, d -> d.space().capacityBytes())
+                .description("how much the device can hold now")
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("ashlar.device.size", device, d -> d.space().sizeBytes())
+                .description("its capacity if nothing else used its file system")
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("ashlar.device.used", device, d -> d.space().usedBytes())
+                .description("used of its capacity")
+                .baseUnit("bytes")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder(
+                        "ashlar.device.filesystem.used",
+                        device,
+                        d -> d.space().fileSystem().usedBytes())
+                .baseUnit("bytes")
+                .description("used space of the device's file system")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder(
+                        "ashlar.device.filesystem.free",
+                        device,
+                        d -> d.space().fileSystem().freeBytes())
+                .baseUnit("bytes")
+                .description("free space of the device's file system")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder(
+                        "ashlar.device.writable",
+                        device,
+                        d -> d.space().writable() && d.failure().isEmpty() ? 1 : 0)
+                .description("1 if it is neither full nor failed")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("ashlar.device.former.layout", device, ChunkDevice::formerBytes)
+                .baseUnit("bytes")
+                .description("estimated data left to migrate from an older layout")
+                .tags(tags)
+                .register(registry);
+        queue(device, tags.and("kind", "read"), ChunkDevice::reads);
+        queue(device, tags.and("kind", "write"), ChunkDevice::writes);
+    }
+
+    /** Registers the depth and merge counters of a device's queue. */
+    private void queue(
+            ChunkDevice device, Tags tags, Function<ChunkDevice, QueueActivity> activity) {
+        Gauge.builder("ashlar.device.queue.depth", device, d -> activity.apply(d).waiting())
+                .description("requests that wait for the disk now")
+                .tags(tags)
+                .register(registry);
+        queueCounter(
+                "ashlar.device.queue.requests",
+                device,
+                tags,
+                d -> activity.apply(d).requests(),
+                "requests that went to the disk");
+        queueCounter(
+                "ashlar.device.queue.submissions",
+                device,
+                tags,
+                d -> activity.apply(d).submissions(),
+                "disk submissions; adjacent reads are merged, and concurrent writes share an fsync");
+        queueCounter(
+                "ashlar.device.queue.merges",
+                device,
+                tags,
+                d -> activity.apply(d).merges(),
+                "requests merged with another one");
+        queueCounter(
+                "ashlar.device.queue.wait.seconds",
+                device,
+                tags,
+                d -> activity.apply(d).waitNanos() / 1e9,
+                "total time that requests spent queued");
+    }
+
+    private void queueCounter(
+            String name,
+            ChunkDevice device,
+            Tags tags,
+            ToDoubleFunction<ChunkDevice> value,
+            String description) {
+        FunctionCounter.builder(name, device, value)
+                .description(description)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private void control(
+            String name,
+            MetadataClient metadata,
+            ToDoubleFunction<MetadataClient> value,
+            String description) {
+        Gauge.builder(name, metadata, value).description(description).register(registry);
+    }
+
+    private void counter(String name, LongAdder value, String description) {
+        FunctionCounter.builder(name, value, LongAdder::doubleValue)
+                .description(description)
+                .register(registry);
+    }
+
+    private static double heapTakenBytes() {
+        return ManagementFactory.getThreadMXBean() instanceof ThreadMXBean threads
+                ? threads.getTotalThreadAllocatedBytes()
+                : 0;
+    }
+
+    private static double primaries(ControlState state, ProcessId self) {
+        return state.placementGroups().values().stream().filter(g -> g.isPrimary(self)).count();
+    }
+
+    private static double memberships(ControlState state, ProcessId self) {
+        return state.placementGroups().values().stream().filter(g -> g.isMember(self)).count();
+    }
+
+    public String scrape() {
+        return registry.scrape() + VolumeMetrics.of(metadata.state().volumes(), moves.statistics());
+    }
+
+    @Override
+    public void close() {
+        garbageCollection.close();
+        registry.close();
+    }
+}

@@ -1,0 +1,102 @@
+package io.ashlar.node.services;
+
+import io.ashlar.chunkstore.PreallocatedFile;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the Raft log writable when another program fills the metadata file system, because Ratis
+ * cannot continue after a failed write. The file {@code reserve} is preallocated, and shrinks in
+ * steps while the file system is full. A program that keeps filling it exhausts the reserve too,
+ * except for a remainder that lets the node restart.
+ */
+public final class MetadataReserve implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MetadataReserve.class);
+
+    private static final String FILE = "reserve";
+    private static final long RESERVE_BYTES = 64L << 20;
+
+    /** The Raft log grows in steps of 4 MiB. */
+    public static final long FREE_BYTES_MIN = 6L << 20;
+
+    /** The free space that a release aims for. */
+    private static final long FREE_BYTES_WANTED = 8L << 20;
+
+    private static final long KEPT_FOR_START_BYTES = 16L << 20;
+
+    private static final long CHECK_MILLIS = 100;
+
+    /** Between two releases, so that a writer which is about to hit ENOSPC is not fed them all. */
+    private static final long RELEASE_PAUSE_MILLIS = 1000;
+
+    private final Path directory;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Thread thread;
+
+    /** The caller holds the directory's lock. */
+    public MetadataReserve(Path directory) {
+        this.directory = directory;
+        this.thread = Thread.ofPlatform().name("metadata-reserve").daemon().start(this::run);
+    }
+
+    /**
+     * Frees what a start needs, if the file system is full.
+     *
+     * @return whether the directory has a reserve file, which a node that has run before leaves
+     */
+    public static boolean releaseForStart(Path directory) {
+        adjust(directory, 0, 0);
+        return Files.exists(directory.resolve(FILE));
+    }
+
+    private void run() {
+        try {
+            boolean hasReleased;
+            do {
+                hasReleased = adjust(directory, KEPT_FOR_START_BYTES, RESERVE_BYTES);
+            } while (!closed.await(
+                    hasReleased ? RELEASE_PAUSE_MILLIS : CHECK_MILLIS, TimeUnit.MILLISECONDS));
+        } catch (InterruptedException _) {
+            // an interrupt stops the thread
+        }
+    }
+
+    /** Returns whether it has released space. */
+    private static boolean adjust(Path directory, long bytesMin, long bytesMax) {
+        try {
+            PreallocatedFile file = new PreallocatedFile(directory.resolve(FILE));
+            long free = directory.toFile().getUsableSpace();
+            if (free >= FREE_BYTES_MIN) {
+                // It takes only space that is plentiful, not what a device has just released.
+                file.growTo(Math.min(bytesMax, file.bytes() + free - RESERVE_BYTES));
+            } else if (file.shrinkTo(
+                    Math.max(bytesMin, file.bytes() - (FREE_BYTES_WANTED - free)))) {
+                LOG.warn(
+                        "the file system of {} is full, {} MiB of the node's reserve are left; free"
+                                + " some space",
+                        directory,
+                        file.bytes() >> 20);
+                return true;
+            }
+        } catch (IOException e) {
+            LOG.debug("the reserve in {} cannot be changed: {}", directory, Reason.of(e));
+        }
+        return false;
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        try {
+            thread.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
