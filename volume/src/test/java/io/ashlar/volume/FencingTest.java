@@ -340,7 +340,7 @@ class FencingTest {
         }
     }
 
-    // ---- "No repetition for hosts"
+    // ---- "No retries for hosts"
 
     /** A refused write reaches no group, however long one waits; its repetition does, at once. */
     @Test

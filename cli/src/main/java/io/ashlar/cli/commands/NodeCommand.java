@@ -135,7 +135,8 @@ public final class NodeCommand {
     void replace(
             @Mixin Connection connection,
             @Parameters(paramLabel = "OLD", description = "Id of the node to replace.") int node,
-            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.") int successor) {
+            @Parameters(paramLabel = "NEW", description = "Id of the replacement node.")
+                    int successor) {
         JsonNode json =
                 connection
                         .client()

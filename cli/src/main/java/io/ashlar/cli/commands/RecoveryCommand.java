@@ -98,7 +98,8 @@ public final class RecoveryCommand {
     void finish(@Mixin Connection connection, @Mixin Confirmation confirmation) {
         confirmation.change(
                 connection,
-                new Confirmation.Action("delete all chunks that belong to no volume or snapshot", true),
+                new Confirmation.Action(
+                        "delete all chunks that belong to no volume or snapshot", true),
                 "POST",
                 PATH + "/finish",
                 null,

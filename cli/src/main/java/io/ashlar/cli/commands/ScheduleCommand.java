@@ -77,7 +77,10 @@ final class ScheduleCommand {
                                 : TimeSpan.secondsOfDay(at)
                                         .orElseGet(() -> ClusterCommand.seconds(connection, at)),
                         keep);
-        Losses losses = confirmation.showsAction() ? Losses.of(connection, name, path, wanted) : Losses.NONE;
+        Losses losses =
+                confirmation.showsAction()
+                        ? Losses.of(connection, name, path, wanted)
+                        : Losses.NONE;
         if (losses.equals(Losses.NONE) && !confirmation.isDryRun()) {
             JsonNode json = connection.client().change("PUT", path, wanted);
             connection.print(json, () -> done(name, json));

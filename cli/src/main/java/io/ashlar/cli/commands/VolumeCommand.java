@@ -268,7 +268,8 @@ public final class VolumeCommand {
             String without = discardData ? ", without what it has beyond that" : "";
             confirmation.change(
                     connection,
-                    new Confirmation.Action("give volume " + name + " " + size + without, discardData),
+                    new Confirmation.Action(
+                            "give volume " + name + " " + size + without, discardData),
                     "PATCH",
                     path,
                     request,
@@ -391,7 +392,8 @@ public final class VolumeCommand {
             @Parameters(paramLabel = "VOLUME", description = "Its name or id.") String volume) {
         confirmation.change(
                 connection,
-                new Confirmation.Action("delete the contents of volume " + volume + " permanently", true),
+                new Confirmation.Action(
+                        "delete the contents of volume " + volume + " permanently", true),
                 "DELETE",
                 TRASH + "/" + ApiClient.segment(volume),
                 null,
@@ -623,7 +625,8 @@ public final class VolumeCommand {
         Viewer viewer = Viewer.of(connection, host, group, anyHost);
         confirmation.change(
                 connection,
-                new Confirmation.Action("take volume " + name + " away from " + viewer.words(), false),
+                new Confirmation.Action(
+                        "take volume " + name + " away from " + viewer.words(), false),
                 "DELETE",
                 viewer.path(name),
                 null,

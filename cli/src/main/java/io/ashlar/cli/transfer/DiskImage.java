@@ -105,8 +105,7 @@ final class DiskImage {
     // ---- images
 
     /** A fixed VHD is raw data plus a footer. */
-    private RawSource fixedVhd(VhdFooter footer, Path image, InputStream all)
-            throws IOException {
+    private RawSource fixedVhd(VhdFooter footer, Path image, InputStream all) throws IOException {
         if (footer.type() != VhdFooter.FIXED
                 || footer.bytes() <= 0
                 || footer.bytes() >= bytes - VhdFooter.BYTES / 2) {
@@ -134,7 +133,8 @@ final class DiskImage {
                             + " import the result");
         }
         QemuImg.check(
-                name + " is " + kind.description() + ", which is read by", "import its plain contents");
+                name + " is " + kind.description() + ", which is read by",
+                "import its plain contents");
         long diskBytes = QemuImg.diskBytes(image, kind.program());
         tell(kind.description() + ", which qemu-img unpacks" + OR_PLAIN);
         return new RawSource(
@@ -205,7 +205,8 @@ final class DiskImage {
                             + typed.with("-")
                             + (hasSize ? "" : " --size \"$(" + unpack + " | wc -c)\"");
         }
-        return CliException.failed(name + " is " + kind.description() + ", " + how + missing + OR_PLAIN);
+        return CliException.failed(
+                name + " is " + kind.description() + ", " + how + missing + OR_PLAIN);
     }
 
     /** The kind of image in a compressed file; null for raw data. */

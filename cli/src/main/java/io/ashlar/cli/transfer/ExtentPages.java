@@ -20,7 +20,8 @@ public final class ExtentPages implements Iterator<SnapshotSchemas.Extent> {
      * @param from the base snapshot; null for all allocated extents
      * @param offset where to start, in bytes
      */
-    public ExtentPages(RetryingClient client, SnapshotName snapshot, @Nullable String from, long offset) {
+    public ExtentPages(
+            RetryingClient client, SnapshotName snapshot, @Nullable String from, long offset) {
         this.client = client;
         this.path =
                 snapshot.path()

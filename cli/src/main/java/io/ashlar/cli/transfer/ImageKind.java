@@ -18,7 +18,12 @@ enum ImageKind {
     VHD("a VHD image", Extraction.QEMU, "vpc", 0, "conectix"),
     VDI("a VDI image", Extraction.QEMU, "vdi", 0x40, "\u007F\u0010\u00DA\u00BE"),
     PARALLELS(
-            "a Parallels image", Extraction.QEMU, "parallels", 0, "WithoutFreeSpace", "WithouFreSpacExt"),
+            "a Parallels image",
+            Extraction.QEMU,
+            "parallels",
+            0,
+            "WithoutFreeSpace",
+            "WithouFreSpacExt"),
     BOCHS("a Bochs image", Extraction.QEMU, "bochs", 0, "Bochs Virtual HD Image"),
     CLOOP("a cloop image", Extraction.QEMU, "cloop", 0, "#!/bin/sh\n#V2.0 Format\nmodprobe cloop"),
     DMG("a DMG image", Extraction.QEMU, "dmg", 0),
@@ -77,7 +82,12 @@ enum ImageKind {
      * @param offset of the signature
      * @param signatures the signatures, one byte per character; a question mark matches any byte
      */
-    ImageKind(String description, Extraction extraction, String program, int offset, String... signatures) {
+    ImageKind(
+            String description,
+            Extraction extraction,
+            String program,
+            int offset,
+            String... signatures) {
         this.description = description;
         this.extraction = extraction;
         this.program = program;

@@ -128,7 +128,8 @@ final class Import {
                 return fromRaw(disk);
             }
         }
-        String print = file == null ? RawSource.fingerprint(start) : RawSource.fingerprint(start, file);
+        String print =
+                file == null ? RawSource.fingerprint(start) : RawSource.fingerprint(start, file);
         RawSource contents = new RawSource(name, bytes, print, () -> all);
         if (start.length < RawSource.START_BYTES) {
             checkLength(contents, start.length); // before a volume is created
@@ -246,7 +247,8 @@ final class Import {
         }
         UUID stream =
                 UUID.nameUUIDFromBytes(
-                        ("raw/" + whole + "/" + contents.fingerprint()).getBytes(StandardCharsets.UTF_8));
+                        ("raw/" + whole + "/" + contents.fingerprint())
+                                .getBytes(StandardCharsets.UTF_8));
         var request =
                 new SnapshotSchemas.BeginImport(
                         stream,
@@ -327,8 +329,7 @@ final class Import {
      * @throws WireFormatException if the input is too long, or its end shows that it is not raw
      *     data
      */
-    private long copy(
-            InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
+    private long copy(InputStream in, VolumeWriter writer, long start, RawSource contents, long end)
             throws IOException {
         long came = 0;
         byte[] last = new byte[0];

@@ -117,7 +117,8 @@ public final class ImportCommand implements Runnable {
                 new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
         var wanted =
                 new Import.Wanted(volume, pool, bytes(), resume, encrypted, plain, zeroRest, typed);
-        var job = new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
+        var job =
+                new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
         Import.Result result =
                 file.equals("-") ? job.fromPipe(System.in) : job.fromFile(Path.of(file));
         connection.print(result.answer(), result::text);

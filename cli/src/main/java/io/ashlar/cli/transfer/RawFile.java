@@ -104,7 +104,10 @@ final class RawFile implements ExportSink {
         Path fresh = checkpoint.resolveSibling(checkpoint.getFileName() + ".new");
         Files.write(fresh, MAPPER.writeValueAsBytes(begun.at(position)));
         Files.move(
-                fresh, checkpoint, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+                fresh,
+                checkpoint,
+                StandardCopyOption.REPLACE_EXISTING,
+                StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Override

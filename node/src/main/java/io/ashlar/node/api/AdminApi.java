@@ -99,7 +99,8 @@ public final class AdminApi {
                 new VolumeHandlers(control, cluster, fences, keys, unmapping, random);
         HostHandlers hosts = new HostHandlers(control, unmapping);
         SnapshotHandlers snapshots = new SnapshotHandlers(control, local, volumes);
-        TransferThrottle throttle = new TransferThrottle(() -> local.importWriter().isHostIoQueued());
+        TransferThrottle throttle =
+                new TransferThrottle(() -> local.importWriter().isHostIoQueued());
         SnapshotContents contents = new SnapshotContents(control, local.groups(), throttle);
 
         routes.get("/v1/openapi.json", (r, p) -> ApiResponse.ok(Contract.document()));
@@ -124,7 +125,8 @@ public final class AdminApi {
         snapshots.addRoutes(routes);
         contents.addRoutes(routes, new ExportAudit(control, local, events));
         new ScheduleHandlers(control).addRoutes(routes);
-        new ImportHandlers(control, local, volumes, snapshots, contents, throttle).addRoutes(routes);
+        new ImportHandlers(control, local, volumes, snapshots, contents, throttle)
+                .addRoutes(routes);
 
         hosts.addRoutes(routes);
         new HostSecretHandlers(control, keys, hosts).addRoutes(routes);

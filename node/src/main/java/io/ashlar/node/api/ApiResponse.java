@@ -9,7 +9,8 @@ import java.util.Map;
  * @param body may be empty
  * @param headers additional headers
  */
-public record ApiResponse(int status, String contentType, byte[] body, Map<String, String> headers) {
+public record ApiResponse(
+        int status, String contentType, byte[] body, Map<String, String> headers) {
     public static final String JSON = "application/json";
     private static final String CACHE_CONTROL = "Cache-Control";
 

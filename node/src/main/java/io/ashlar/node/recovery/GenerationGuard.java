@@ -89,7 +89,10 @@ public final class GenerationGuard implements AutoCloseable {
      * @param fatal must end the process at once
      */
     public GenerationGuard watch(
-            MetadataClient metadata, long own, Predicate<ProcessId> isReachable, Consumer<String> fatal) {
+            MetadataClient metadata,
+            long own,
+            Predicate<ProcessId> isReachable,
+            Consumer<String> fatal) {
         Runnable poll =
                 () -> {
                     Set<Voter> unreachable = unreachable(metadata, isReachable);

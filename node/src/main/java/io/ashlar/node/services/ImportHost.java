@@ -40,7 +40,8 @@ public final class ImportHost implements ImportWriter {
     /**
      * @param isHostIoQueued see {@link ImportWriter#isHostIoQueued}
      */
-    public ImportHost(VolumeService volumes, Clock clock, Shard shard, BooleanSupplier isHostIoQueued) {
+    public ImportHost(
+            VolumeService volumes, Clock clock, Shard shard, BooleanSupplier isHostIoQueued) {
         this.volumes = volumes;
         this.clock = clock;
         this.shard = shard;

@@ -51,7 +51,8 @@ public final class SnapshotScheduler implements AutoCloseable {
     /** The retry time of each failed schedule. */
     private final Map<String, Long> failed = new HashMap<>();
 
-    public SnapshotScheduler(MetadataClient metadata, VolumeSnapshots snapshots, LongSupplier wallMillis) {
+    public SnapshotScheduler(
+            MetadataClient metadata, VolumeSnapshots snapshots, LongSupplier wallMillis) {
         this.metadata = metadata;
         this.snapshots = snapshots;
         this.wallMillis = wallMillis;

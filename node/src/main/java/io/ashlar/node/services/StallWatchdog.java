@@ -33,7 +33,8 @@ public final class StallWatchdog implements AutoCloseable {
     /**
      * @param stepDown called at each check during a stall, since the node may win another election
      */
-    public StallWatchdog(StallDetector detector, Consumer<Boolean> suspendLiveness, Runnable stepDown) {
+    public StallWatchdog(
+            StallDetector detector, Consumer<Boolean> suspendLiveness, Runnable stepDown) {
         this.detector = detector;
         this.suspendLiveness = suspendLiveness;
         this.stepDown = stepDown;

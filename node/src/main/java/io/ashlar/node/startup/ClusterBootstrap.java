@@ -47,7 +47,8 @@ final class ClusterBootstrap {
     private boolean ended;
     private String lastWarning = "";
 
-    ClusterBootstrap(MetadataClient metadata, NodeConfiguration configuration, Placer placer, Shard shard) {
+    ClusterBootstrap(
+            MetadataClient metadata, NodeConfiguration configuration, Placer placer, Shard shard) {
         this(metadata, configuration, ClusterSettings.DEFAULT, placer, shard);
     }
 

@@ -354,7 +354,8 @@ public final class NodeAssembly implements AutoCloseable {
         if (configuration.bootstrap()) {
             opened(
                     "founding",
-                    new ClusterBootstrap(metadata, configuration, Planner::place, controlShard).start()
+                    new ClusterBootstrap(metadata, configuration, Planner::place, controlShard)
+                                    .start()
                             ::run);
         }
 

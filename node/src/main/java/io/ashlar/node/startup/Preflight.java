@@ -71,7 +71,8 @@ public final class Preflight {
     }
 
     /** Rejects a disk with too little free space. */
-    public static void space(NodeConfiguration configuration, String key, Path directory, long bytesMin) {
+    public static void space(
+            NodeConfiguration configuration, String key, Path directory, long bytesMin) {
         long usable;
         try {
             usable = Files.getFileStore(directory).getUsableSpace();

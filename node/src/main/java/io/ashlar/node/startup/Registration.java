@@ -115,7 +115,8 @@ final class Registration {
                             + " ranges of controller ids; it takes the range of the next node that is removed");
         } else if (!submitted) {
             submitted = true;
-            metadata.submit(new Command.ClaimControllerRange(record.id()), shard, _ -> retryLater());
+            metadata.submit(
+                    new Command.ClaimControllerRange(record.id()), shard, _ -> retryLater());
         }
     }
 

@@ -647,7 +647,7 @@ public final class Mutants {
                             50),
                     Mutant.of(
                             SessionRules.Rule.TASK_TAG,
-                            "Data-Out is accepted without checking its transfer tag and offset",
+                            "Data-Out goes to any task that expects data at its offset",
                             Scenario.IMPATIENT_ISCSI,
                             50),
                     Mutant.of(

@@ -319,6 +319,7 @@ final class Commands {
     private void onRefused(SentPart part, long accessEpoch) {
         PendingCommand command = part.command;
         if (!context.rules().has(Rule.NO_RESUBMIT)) {
+            command.connection.proven = RoundTrip.startingNow(context);
             send(command, part.index, part.action, context.tickets().arrivals());
             return;
         }

@@ -48,7 +48,8 @@ public final class ClusterViews {
     /**
      * @param voters the nodes that vote in the control plane
      */
-    public ClusterViews(ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> voters) {
+    public ClusterViews(
+            ControlState state, Map<NodeId, NodeSchemas.Local> answers, Set<NodeId> voters) {
         this(state, answers, voters, Set.of());
     }
 

@@ -28,7 +28,8 @@ public final class NodeHandlers {
     private final LocalNode local;
     private final JobStamps stamps;
 
-    public NodeHandlers(ControlAccess control, ClusterHandlers cluster, LocalNode local, JobStamps stamps) {
+    public NodeHandlers(
+            ControlAccess control, ClusterHandlers cluster, LocalNode local, JobStamps stamps) {
         this.control = control;
         this.cluster = cluster;
         this.local = local;
@@ -41,7 +42,9 @@ public final class NodeHandlers {
                 "/v1/nodes/{node}/state",
                 (r, p) ->
                         ApiResponse.ok(
-                                setState(p.get("node"), r.body(NodeSchemas.NodeState.class).state())));
+                                setState(
+                                        p.get("node"),
+                                        r.body(NodeSchemas.NodeState.class).state())));
         routes.add(
                 "POST",
                 "/v1/nodes/{node}/replace",

@@ -114,7 +114,10 @@ final class CapacityViews {
                         .collect(
                                 Collectors.toMap(
                                         Pool::id,
-                                        p -> provisioned(p, _ -> true) / p.replicas() / p.pgCount()));
+                                        p ->
+                                                provisioned(p, _ -> true)
+                                                        / p.replicas()
+                                                        / p.pgCount()));
         List<ClusterSchemas.DomainCapacity> views = new ArrayList<>();
         domains.forEach((name, nodes) -> {
             long provisioned = 0;

@@ -17,7 +17,8 @@ public final class DurabilityHandler {
     private final VolumeHandlers volumes;
     private final SnapshotHandlers snapshots;
 
-    public DurabilityHandler(ControlAccess control, VolumeHandlers volumes, SnapshotHandlers snapshots) {
+    public DurabilityHandler(
+            ControlAccess control, VolumeHandlers volumes, SnapshotHandlers snapshots) {
         this.control = control;
         this.volumes = volumes;
         this.snapshots = snapshots;
