@@ -78,7 +78,7 @@ final class BackupDirectory {
                 Files.delete(draft);
             }
         }
-        DurableFile.write(directory.resolve("node.yaml"), text, DurableFile.PUBLIC);
+        DurableFile.write(directory.resolve("node.yaml"), text, DurableFile.PRIVATE);
     }
 
     private void create() throws IOException {

@@ -65,7 +65,7 @@ public final class GenerationGuard implements AutoCloseable {
             return;
         }
         try {
-            DurableFile.write(files.supersededMarker(), new byte[0], DurableFile.PUBLIC);
+            DurableFile.write(files.supersededMarker(), new byte[0], DurableFile.PRIVATE);
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", files.supersededMarker(), Reason.of(e));
         }

@@ -1,5 +1,7 @@
 package io.ashlar.node.recovery;
 
+import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.RocksChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Reason;
@@ -164,6 +166,11 @@ public final class StateBackups implements AutoCloseable {
                 return false;
             }
             try {
+                if (!RocksChunkDevice.identify(path).equals(working)) {
+                    // The backup would go to the file system below the mount point.
+                    problem = Optional.of(path + ": its disk is not mounted");
+                    return true;
+                }
                 Encoded newest = encode(state);
                 directory.write(newest.backup, newest.bytes);
                 if (isNewDevice && Files.isReadable(configurationFile)) {
@@ -174,8 +181,9 @@ public final class StateBackups implements AutoCloseable {
                 problem = Optional.empty();
             } catch (IOException e) {
                 onFailure(Reason.of(e));
-            } catch (IllegalArgumentException e) {
-                onFailure(String.valueOf(e.getMessage())); // beyond the format's size
+            } catch (IllegalArgumentException | DeviceException e) {
+                // The state is too large for the format, or the device's identity is unreadable.
+                onFailure(String.valueOf(e.getMessage()));
             }
             return true;
         }

@@ -69,6 +69,32 @@ final class StateBackupsTest {
     }
 
     @Test
+    void nothingIsWrittenToTheMountPointOfADiskThatIsGone() throws Exception {
+        try (OneNode node = new OneNode(root, metadata, 2)) {
+            Path good = node.configuration.dataDirectories().getFirst();
+            Path gone = node.configuration.dataDirectories().getLast();
+            // As after a lazy unmount: the device's open files still work.
+            Files.move(gone, root.resolve("unmounted"));
+            Files.createDirectory(gone);
+            try (StateBackups backups =
+                    new StateBackups(
+                                    node.configuration,
+                                    node.self,
+                                    metadata,
+                                    () -> 1,
+                                    node::localDevices)
+                            .start()) {
+                await(() -> isCurrent(good) && (isCurrent(gone) || !backups.problems().isEmpty()));
+                assertThat(gone).isEmptyDirectory();
+                assertThat(backups.problems()).singleElement().asString().contains("mounted");
+            } finally {
+                Files.move(gone, root.resolve("mount-point"));
+                Files.move(root.resolve("unmounted"), gone);
+            }
+        }
+    }
+
+    @Test
     void backupsArePrivateBoundedAndCheckedWhenRead() throws IOException {
         metadata.apply(new Command.InitializeCluster(Fixtures.CLUSTER));
         BackupDirectory disk = new BackupDirectory(root);
