@@ -204,16 +204,17 @@ public final class ClusterSchemas {
             @Nullable String pool) {}
 
     /**
-     * Settings of the cluster; in a request those that are to change.
+     * The cluster's settings; a request has only those that change.
      *
-     * @param awaySeconds how long a node must be silent until its copies are made anew elsewhere
-     * @param movesPerNode most groups that a node learns or teaches at a time, to even out or heal
-     * @param rebalance whether data is evened out by itself
-     * @param copyBytesPerSecondMin how fast a node copies to learners however busy hosts keep it
-     * @param copyBytesPerSecondMax how fast it does so at most
-     * @param explicitAlua whether hosts may move volumes, too
-     * @param trashSeconds how long volumes that are deleted from now on can be restored; 0 for not
-     *     at all
+     * @param awaySeconds how long a node can be down before its replicas are rebuilt elsewhere
+     * @param movesPerNode maximum groups that a node sends or receives at a time, to rebalance or
+     *     rebuild
+     * @param rebalance whether data is rebalanced automatically
+     * @param copyBytesPerSecondMin the catch-up rate that a node keeps even under host load
+     * @param copyBytesPerSecondMax the maximum catch-up rate
+     * @param explicitAlua whether hosts may also move volumes
+     * @param trashSeconds how long volumes deleted from now on can be restored; 0 disables the
+     *     trash
      * @param voters how many nodes vote in Raft; 0 for three, or as many as vote already
      */
     public record Settings(

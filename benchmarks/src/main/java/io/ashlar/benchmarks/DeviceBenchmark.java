@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * What a device takes and gives (ADR 0002): writes and reads of 4 KiB and 256 KiB, random and
+ * A device's throughput and latency (ADR 0002): writes and reads of 4 KiB and 256 KiB, random and
  * sequential, against a whole device with its threads, log entries, checksums and fsyncs.
  *
  * <p>Arguments: an empty directory on the disk to measure, MiB of data, seconds per cell, requests

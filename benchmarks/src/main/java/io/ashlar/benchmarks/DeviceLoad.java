@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 
-/** One kind of request of a volume to a device, always as many of them in flight. */
+/** One volume's workload on a device, at a constant queue depth. */
 final class DeviceLoad {
     private static final int CHUNK_BLOCKS = Sizes.CHUNK_BYTES_DEFAULT / Sizes.BLOCK_BYTES;
     private static final int LOG_KEPT = 1000;
@@ -38,7 +38,7 @@ final class DeviceLoad {
     }
 
     /**
-     * What is asked for.
+     * The workload.
      *
      * @param volumeBlocks size of the volume
      * @param requestBlocks of each request
@@ -76,7 +76,9 @@ final class DeviceLoad {
         }
     }
 
-    /** Runs until there were so many, or to a time; then all are answered. Tells how many. */
+    /**
+     * Runs up to an operation count or a deadline, then drains; returns the number of operations.
+     */
     long run(long operationsMax, long endNanos) throws InterruptedException {
         long operations = 0;
         int slots = kind.volumeBlocks / kind.requestBlocks;

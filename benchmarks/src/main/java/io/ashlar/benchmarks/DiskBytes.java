@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * What the disk under a directory has written, whoever wanted it. What the kernel counts for a
- * process is more: of a page that changes it counts all that is around it in memory.
+ * The bytes written to the disk under a directory, by any process. Per-process accounting would
+ * overcount, because it charges a whole folio for one dirty page.
  */
 final class DiskBytes {
     private static final int SECTORS_WRITTEN = 6;
@@ -20,7 +20,7 @@ final class DiskBytes {
         long minor = (device & 0xFF) | (device >>> 12 & 0xFFF00);
         this.statistics = Path.of("/sys/dev/block", major + ":" + minor, "stat");
         if (!Files.isReadable(statistics)) {
-            throw new IOException(directory + " lies on no disk that tells what it wrote");
+            throw new IOException(directory + " is not on a disk with I/O statistics");
         }
     }
 

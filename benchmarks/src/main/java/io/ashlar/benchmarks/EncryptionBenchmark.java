@@ -28,9 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
 /**
- * What encryption costs a primary (ADR 16): a device takes and gives blocks as they are, and
- * encrypted by the thread that submits them. Plain and encrypted rounds alternate, so that both see
- * the same machine. Arguments: an empty directory on the disk to measure, seconds for each round.
+ * The cost of encryption on a primary (ADR 16): device I/O with plain blocks, and with blocks that
+ * the submitting thread encrypts. Plain and encrypted rounds alternate, so that both see the same
+ * machine. Arguments: an empty directory on the disk to measure, seconds for each round.
  */
 public final class EncryptionBenchmark {
     private static final int ROUNDS = 4;
@@ -135,7 +135,7 @@ public final class EncryptionBenchmark {
         credits.release();
     }
 
-    /** One thread that does nothing else. */
+    /** Measures the cipher alone, on one thread. */
     private static void alone(BlockCipher cipher, int blocks, long nanos) {
         BlockRange range = new BlockRange(new ChunkId(new VolumeId(1), 1, 0), 0, blocks);
         byte[] bytes = new byte[blocks * Sizes.BLOCK_BYTES];

@@ -29,7 +29,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What grows with the size of a device: heap, start time, group drops and page allocation. */
+/**
+ * Measures the costs that grow with a device's size: heap, start time, group drops and page
+ * allocation.
+ */
 @Command(
         name = "bin/test bench large-device",
         description = "Starts and empties fragmented devices: a synthetic index, a sparse file.",

@@ -2,7 +2,7 @@ package io.ashlar.benchmarks;
 
 import java.util.Arrays;
 
-/** How long requests took, all of them. Safe for use by any thread. */
+/** Records every request's latency. Thread-safe. */
 final class Latencies {
     private static final double NANOS_PER_MICRO = 1e3;
 
@@ -24,7 +24,7 @@ final class Latencies {
         count = 0;
     }
 
-    /** Within which time this part of them was answered, in microseconds. */
+    /** The latency at a quantile, in microseconds. */
     synchronized double micros(double part) {
         Arrays.sort(nanos, 0, count);
         return count == 0 ? 0 : nanos[(int) (part * (count - 1))] / NANOS_PER_MICRO;

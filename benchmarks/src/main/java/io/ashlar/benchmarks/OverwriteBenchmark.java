@@ -22,9 +22,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Where stores with segments and cleaners grow slow: a device that is mostly full, whose blocks are
- * overwritten at random, one after the other. Then it measures reads and large writes on that
- * fragmented device.
+ * The worst case of log-structured stores: random overwrites of single blocks on a mostly full
+ * device. It then measures reads and large writes on the fragmented device.
  */
 @Command(
         name = "bin/test bench overwrites",
@@ -88,7 +87,9 @@ final class OverwriteBenchmark implements Callable<Integer> {
         new DeviceLoad(device, groups, clock, fill).run(blocks / FILL_BLOCKS, Long.MAX_VALUE);
         var kind = new DeviceLoad.Kind(1, blocks, 1, true, false, depth);
         DeviceLoad load = new DeviceLoad(device, groups, clock, kind);
-        load.run(blocks / 20, clock.nanos() + 10_000_000_000L); // compiled, and no longer in order
+        load.run(
+                blocks / 20,
+                clock.nanos() + 10_000_000_000L); // warms up the JIT, and fragments the device
         load.latencies().clear();
 
         DiskBytes disk = new DiskBytes(directory);

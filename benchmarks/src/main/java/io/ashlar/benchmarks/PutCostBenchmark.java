@@ -32,7 +32,7 @@ public final class PutCostBenchmark {
 
     private PutCostBenchmark() {}
 
-    /** One way to put; the first is RocksDB as it comes, with an fsync and a byte array. */
+    /** One RocksDB configuration; the first is the default, with an fsync and a byte array. */
     private record Variant(
             String name,
             boolean sync,
@@ -127,7 +127,7 @@ public final class PutCostBenchmark {
                 batch.put(ByteBuffer.allocate(Long.BYTES).putLong(next++).array(), array);
                 return;
             }
-            direct.clear().put(array); // what arrived lies in the heap
+            direct.clear().put(array); // received data is on the heap
             for (int at = 0; at < VALUE_BYTES; at += variant.blockBytes()) {
                 key.clear().putLong(next++).flip();
                 batch.put(key, direct.slice(at, variant.blockBytes()));

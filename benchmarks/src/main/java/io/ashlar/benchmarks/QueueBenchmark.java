@@ -20,9 +20,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * What policies of a device's queue do for whom: on this disk, and on the model of one that turns.
- */
+/** Compares the policies of a device's queue, on this disk and on a model of an HDD. */
 @Command(
         name = "bin/test bench queue",
         description = "Reads and writes of several volumes that want one disk, by policy.",

@@ -15,10 +15,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A device on a disk with one head and 7200 turns in a minute, in a time of its own: what waits for
- * it is in the order of the real {@link RequestQueue}. It is a model: the disk takes of what it was
- * given what its head reaches first, all reads miss every cache, and a commit writes payloads side
- * by side and a record in the journal, then waits for both.
+ * A model of a device on a 7200 rpm HDD with one head, in virtual time, behind the real {@link
+ * RequestQueue}. The disk serves the request with the shortest positioning time first, all reads
+ * miss every cache, and a commit writes contiguous payloads and a journal record, then waits for
+ * both.
  */
 final class TurningDiskModel {
     private static final long TURN_NANOS = 8_333_333;
@@ -27,13 +27,15 @@ final class TurningDiskModel {
     private static final double SEEK_NANOS_MIN = 1e6;
     private static final double SEEK_NANOS_MAX = 15e6;
 
-    /** What waits in the disk for so long goes first, wherever it is. */
+    /**
+     * A request that has waited this long in the disk is served next, regardless of its position.
+     */
     private static final long PATIENCE_NANOS = 300_000_000;
 
     private static final int READERS = 4;
     private static final int JOURNAL_PAGES = 16_384;
 
-    /** What a volume does: so many requests of one page at random places, always. */
+    /** A volume's workload: random one-page requests at a constant queue depth. */
     record Load(long volume, boolean isWrite, int depth) {}
 
     private record Item(Load load, long begun, long page, int number) implements Request {
@@ -58,7 +60,7 @@ final class TurningDiskModel {
         }
     }
 
-    /** Something that the disk was given. */
+    /** A request in the disk's own queue. */
     private record Access(long given, long page, int pages, Runnable end) {}
 
     private final RandomSource random = RandomSource.seeded(7);
@@ -79,7 +81,7 @@ final class TurningDiskModel {
         this.queue = queue;
     }
 
-    /** How long requests took, by load; {@code writeHeldNanosMax} of 0 is the policy "none". */
+    /** Returns the latencies by workload; {@code writeHeldNanosMax} of 0 is the policy "none". */
     static Function<Load, Latencies> run(
             List<Load> loads, long readHeldNanosMax, long writeHeldNanosMax, int seconds) {
         TurningDiskModel model =
@@ -129,7 +131,7 @@ final class TurningDiskModel {
         return latencies.computeIfAbsent(load, _ -> new Latencies());
     }
 
-    /** The device's threads take what they may, and the disk what it was given. */
+    /** Dispatches queued requests to idle device threads, and starts the disk. */
     private void work() {
         List<Item> next = new ArrayList<>();
         while (idleReaders > 0) {
@@ -213,7 +215,7 @@ final class TurningDiskModel {
                 });
     }
 
-    /** Until the head is above the first page. */
+    /** The seek time plus the rotational delay to the first page. */
     private long nanosUntil(Access access) {
         long tracks = Math.abs(access.page / TRACK_PAGES - headTrack);
         double far = Math.sqrt((double) tracks / TRACKS);

@@ -1,4 +1,4 @@
-/** Measurements that decisions rest on; each prints a table. */
+/** The benchmarks behind design decisions; each prints a table. */
 @NullMarked
 package io.ashlar.benchmarks;
 

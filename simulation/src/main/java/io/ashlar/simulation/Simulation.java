@@ -56,7 +56,7 @@ public final class Simulation {
         convergence.quiesce(QUIESCE_NANOS_MAX);
         convergence.await(CONVERGE_NANOS_MAX);
         cluster.world().runFor(SimWorld.SECOND);
-        // Each layer is compared by itself.
+        // Each layer is compared separately.
         convergence.scrubEverything(SCRUB_NANOS_MAX * (options.load().snapshots() ? 8 : 1));
         convergence.verifyEverything(CONVERGE_NANOS_MAX);
         if (cluster.world().seed() % 2 == 0) {

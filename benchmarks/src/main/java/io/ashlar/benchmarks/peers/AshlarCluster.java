@@ -33,7 +33,7 @@ final class AshlarCluster {
     private static final String COPIED = "ashlar_groups_copied_bytes_total ";
     private static final String LEARNERS = "ashlar_groups_learners_total ";
 
-    /** The first start of a build may make the nodes' cache. */
+    /** The first start of a build may create the nodes' AOT cache. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
     private static final Duration STOP_LIMIT = Duration.ofMinutes(2);
@@ -48,22 +48,22 @@ final class AshlarCluster {
     private final HttpClient http;
     private final String target;
 
-    /** Returns when it is healthy; it has a volume {@code demo} of that size. */
+    /** Starts a cluster with a volume {@code demo} of this size, and waits until it is healthy. */
     AshlarCluster(Workplace place, int volumeMebibytes) {
         this(place, volumeMebibytes, 0, "");
     }
 
     /**
-     * The same, beside others.
+     * Starts one of several clusters.
      *
-     * @param slot a number of its own, from 0 to 255
+     * @param slot a unique number from 0 to 255
      * @param security the value of that key in the nodes' configuration; empty for an open cluster
      */
     AshlarCluster(Workplace place, int volumeMebibytes, int slot, String security) {
         this(place, place.home(), volumeMebibytes, slot, security);
     }
 
-    /** The same, from another source tree, which must be built. */
+    /** Starts a cluster from another source tree, which must be built. */
     AshlarCluster(Workplace place, Path build, int volumeMebibytes, int slot, String security) {
         this.build = build;
         this.network = "127.99." + slot + ".";
@@ -124,7 +124,7 @@ final class AshlarCluster {
         }
     }
 
-    /** A volume of it; initiators go to the node that owns it. */
+    /** One of its volumes; initiators connect to the owner. */
     Store volume(String name) {
         return volume(name, Lun.Protocol.ISCSI);
     }
@@ -203,7 +203,10 @@ final class AshlarCluster {
                         "+"));
     }
 
-    /** What was copied to an empty node, and the time from its first request until all was well. */
+    /**
+     * The bytes copied to an empty node, and the time from its first request until all groups were
+     * healthy.
+     */
     record Rebuild(long bytes, Duration duration) {}
 
     /** Restarts the last node with an empty disk, and waits until all groups are healthy. */
@@ -264,12 +267,12 @@ final class AshlarCluster {
         }
     }
 
-    /** What all nodes together have taken of their heaps since they were started, freed or not. */
+    /** The cumulative heap allocation of all nodes. */
     long heapTakenBytes() {
         return metric(HEAP_TAKEN, NODES);
     }
 
-    /** The sum of a counter over the first so many nodes. */
+    /** The sum of a counter over the first {@code nodes} nodes. */
     private long metric(String name, int nodes) {
         long sum = 0;
         for (int node = 1; node <= nodes; node++) {

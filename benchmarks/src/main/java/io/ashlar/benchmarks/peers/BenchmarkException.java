@@ -1,6 +1,6 @@
 package io.ashlar.benchmarks.peers;
 
-/** What keeps a benchmark from going on, told so that a reader knows what to do about it. */
+/** An error that aborts a benchmark; the message includes the remedy. */
 final class BenchmarkException extends RuntimeException {
     BenchmarkException(String message) {
         super(message);

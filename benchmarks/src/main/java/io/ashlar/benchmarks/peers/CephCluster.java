@@ -56,8 +56,8 @@ final class CephCluster implements Store {
     }
 
     /**
-     * All as it comes, but for where things are, and for the client's cache, which would answer
-     * writes that no OSD has yet.
+     * Uses Ceph's defaults except for paths and the RBD cache, which would acknowledge writes that
+     * no OSD has yet.
      */
     private void configure(UUID cluster, long osdBytes) {
         String text =

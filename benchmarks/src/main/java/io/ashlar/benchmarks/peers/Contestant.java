@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Whose figures stand in the table. */
+/** The stores that are compared. */
 enum Contestant {
     ASHLAR("ashlar", "Ashlar", Map.of()),
     NVME("nvme", "Ashlar, NVMe/TCP", Map.of()),
@@ -48,7 +48,7 @@ enum Contestant {
         return text;
     }
 
-    /** What its volume is created with, if it is one of Ashlar's. */
+    /** The settings of its volume, for an Ashlar store. */
     Map<String, Object> settings() {
         return settings;
     }

@@ -14,10 +14,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * All that was measured, kept in a file, so that a long run can be made in pieces; and the tables
- * that show it, in Markdown.
- */
+/** All results, stored in a file so that a long run can be split, and their Markdown tables. */
 final class Figures {
     private static final String BEGIN = "<!-- bench peers -->";
     private static final String END = "<!-- end -->";
@@ -27,15 +24,15 @@ final class Figures {
     private final SortedMap<String, Of> stores = new TreeMap<>();
 
     /**
-     * What was measured of one store.
+     * One store's results.
      *
-     * @param version of it, and when that was
+     * @param version its version, and the time of the measurement
      * @param rows by id
      */
     record Of(String version, SortedMap<String, Measurement> rows) {}
 
     /**
-     * @param keep whether to go on with what the file has
+     * @param keep whether to keep the file's earlier results
      */
     Figures(Path file, boolean keep) {
         this.file = file;
@@ -50,7 +47,7 @@ final class Figures {
         put(store, version, row.id(), measurement);
     }
 
-    /** An idle store with so many volumes more. */
+    /** Records an idle store with this many additional volumes. */
     void putIdle(Contestant store, String version, int volumes, Measurement measurement) {
         put(store, version, IDLE_WITH + volumes, measurement);
     }
@@ -78,8 +75,8 @@ final class Figures {
     }
 
     /**
-     * Puts the tables into a document, in the place of what stands between two lines there: {@code
-     * <!-- bench peers -->} and {@code <!-- end -->}.
+     * Replaces the text between {@code <!-- bench peers -->} and {@code <!-- end -->} in a document
+     * with the tables.
      */
     void publish(Path document) {
         try {

@@ -15,9 +15,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Whether Ashlar has become slower: its operations per second beside those of tgt at the same time,
- * so that it matters little how fast the machine is, or how busy. And whether an operation takes
- * more of the nodes' heaps, which does not depend on the machine at all.
+ * Detects performance regressions. It compares Ashlar's IOPS with tgt's in the same run, which
+ * cancels out the machine's speed and load, and checks the heap allocation per operation, which
+ * does not depend on the machine.
  */
 @Command(
         name = "bin/test bench guard",
@@ -42,14 +42,14 @@ final class GuardBenchmark implements Runnable {
     private static final String HEAP = ".heap-bytes";
 
     /**
-     * What is compared of a row.
+     * One row's result.
      *
-     * @param ratio its operations per second, as a part of tgt's
-     * @param heapBytes that all nodes together take of their heaps for one
+     * @param ratio its IOPS relative to tgt's
+     * @param heapBytes heap allocation per operation, over all nodes
      */
     record Cost(double ratio, double heapBytes) {}
 
-    @Option(names = "--record", description = "Write the file anew.")
+    @Option(names = "--record", description = "Rewrite the file.")
     private boolean record;
 
     @Option(
@@ -70,7 +70,7 @@ final class GuardBenchmark implements Runnable {
     @Override
     public void run() {
         if (!record) {
-            compare(read(file), measure()); // in this order: what lacks a file fails at once
+            compare(read(file), measure()); // reads first, so that a missing file fails at once
             return;
         }
         Map<Row, List<Cost>> all = new EnumMap<>(Row.class);
@@ -90,7 +90,7 @@ final class GuardBenchmark implements Runnable {
         System.out.println(file + " is written");
     }
 
-    /** Of each row the median of its pairs. */
+    /** Returns the median of each row's paired runs. */
     private Map<Row, Cost> measure() {
         try (Workplace place = new Workplace(home)) {
             Initiator initiator = new Initiator(place, false);

@@ -10,11 +10,11 @@ import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What loads all stores alike: our load generators ({@code src/main/c/load.h}), which take some
- * microseconds of CPU for a request; or fio by way of qemu-nbd, to check the one for iSCSI.
+ * Drives all stores with the same load generators ({@code src/main/c/load.h}), which use a few
+ * microseconds of CPU per request; or with fio through qemu-nbd, to validate the iSCSI generator.
  */
 final class Initiator {
-    /** Beside the time that a load is to last: for login, for the last requests, and for fio. */
+    /** Added to a workload's duration, for the login, the last requests, and fio's startup. */
     private static final Duration LIMIT_BESIDE = Duration.ofSeconds(60);
 
     private static final int FILL_SECONDS_MAX = 600;
@@ -26,9 +26,9 @@ final class Initiator {
     private final Map<Lun.Protocol, Path> generators = new EnumMap<>(Lun.Protocol.class);
 
     /**
-     * What was seen; times in microseconds.
+     * One run's results; times are in microseconds.
      *
-     * @param repeated commands that were sent again, as the store asked for
+     * @param repeated commands that were retried at the store's request
      * @param cpuSeconds of the initiator itself
      */
     record Report(
@@ -57,7 +57,7 @@ final class Initiator {
                 .toString();
     }
 
-    /** Writes all of it once, in order, with what cannot be compressed. */
+    /** Writes the whole volume sequentially with incompressible data. */
     void fill(Lun lun) {
         own(lun, new Load("fill", FILL_BYTES, 8), FILL_SECONDS_MAX);
     }
@@ -80,9 +80,7 @@ final class Initiator {
                 : own(lun, load, seconds);
     }
 
-    /**
-     * Opens sessions that do nothing, until the workplace is cleared or {@code seconds} are over.
-     */
+    /** Opens idle sessions until the benchmark ends or {@code seconds} have passed. */
     Process idle(Lun lun, int sessions, int seconds) {
         return place.startUntilReady(
                 WAITING,
@@ -137,7 +135,7 @@ final class Initiator {
         return report;
     }
 
-    /** Not in the workplace: the path of a Unix socket has 107 bytes at most. */
+    /** Outside the work directory, because a Unix socket's path is limited to 107 bytes. */
     private Path socket() {
         try {
             Path directory = Files.createTempDirectory("nbd");

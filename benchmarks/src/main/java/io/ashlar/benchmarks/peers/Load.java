@@ -1,7 +1,7 @@
 package io.ashlar.benchmarks.peers;
 
 /**
- * What an initiator does.
+ * A workload.
  *
  * @param pattern one of those in {@code src/main/c/load.h}
  * @param bytes of a request

@@ -1,15 +1,16 @@
 package io.ashlar.benchmarks.peers;
 
 /**
- * What a store did for a while, and what that took.
+ * A store's performance and resource use during one run.
  *
- * @param load what the initiator saw; all zeros if there was none
- * @param seconds how long it was
- * @param cpuSeconds of all processes of the store, in user and system mode
- * @param otherCpuSeconds of this machine, the initiator's aside: kernel threads, and what disturbs
- * @param diskBytes written to the disk by whoever it was; negative if that cannot be known
+ * @param load the initiator's report; all zeros when idle
+ * @param seconds the duration
+ * @param cpuSeconds user and system time of the store's processes
+ * @param otherCpuSeconds the machine's remaining CPU time without the initiator's: kernel threads
+ *     and noise
+ * @param diskBytes written to the disk by any process; negative if unknown
  * @param diskBytesRead read from it, likewise
- * @param memoryBytes resident in the end
+ * @param memoryBytes resident at the end
  */
 record Measurement(
         Initiator.Report load,

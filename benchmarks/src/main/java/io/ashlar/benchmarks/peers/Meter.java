@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reads from the kernel what a store takes while it is loaded. */
+/** Reads a store's CPU, disk and memory use from the kernel during a run. */
 final class Meter {
-    /** The kernel's unit of processor time as it is told to programs (USER_HZ). */
+    /** The unit of CPU time in /proc (USER_HZ). */
     private static final double TICKS_PER_SECOND = 100;
 
     private static final int SECTOR_BYTES = 512;
@@ -31,7 +31,7 @@ final class Meter {
 
     /** Measures from the start of a load until all that it wrote is on the disk. */
     Measurement of(Supplier<Initiator.Report> load) {
-        sync(); // what was written before is none of it
+        sync(); // excludes earlier writes
         long diskBytes = diskBytes(SECTORS_WRITTEN);
         long diskBytesRead = diskBytes(SECTORS_READ);
         double cpu = storeCpu();
@@ -48,7 +48,7 @@ final class Meter {
                 report, seconds, cpuSeconds, Math.max(0, others), written, read, memoryBytes());
     }
 
-    /** Measures a store that nobody uses. */
+    /** Measures an idle store. */
     Measurement idle(Duration duration) {
         return of(() -> {
             Workplace.sleep(duration);
@@ -89,7 +89,7 @@ final class Meter {
         return pages * 4096;
     }
 
-    /** A counter of the disk below the workplace, or -1. */
+    /** A counter of the disk that holds the work directory, or -1. */
     private long diskBytes(int column) {
         try {
             long device = (Long) Files.getAttribute(place.directory(), "unix:dev");

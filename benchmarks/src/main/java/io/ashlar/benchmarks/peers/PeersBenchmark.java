@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Ashlar beside the machine's floor, another build of itself, Ceph and tgt. */
+/** Compares Ashlar with the machine's floor, another Ashlar build, Ceph and tgt. */
 @Command(
         name = "bin/test bench peers",
         description = {
@@ -90,12 +90,12 @@ final class PeersBenchmark implements Runnable {
     @Option(
             names = "--volumes",
             paramLabel = "N",
-            description = "Measure idle nodes with so many volumes, too.")
+            description = "Also measure idle nodes with N volumes.")
     private int volumes;
 
     @Option(
             names = "--add",
-            description = "Show what earlier runs have measured, too, unless this one did it anew.")
+            description = "Keep earlier results for the rows that this run does not measure.")
     private boolean add;
 
     @Option(names = "--publish", description = "Put the tables into docs/figures.md, too.")
@@ -261,7 +261,7 @@ final class PeersBenchmark implements Runnable {
             }
             subjects.add(new Subject(contestant, store, cluster));
         }
-        // Most code is common to them, and is compiled for what all of them do.
+        // They share most code, so the JIT must see all their workloads.
         subjects.forEach(subject ->
                 comparison.warmUp(subject, loads, Math.ceilDiv(warmUp, subjects.size())));
         return subjects;

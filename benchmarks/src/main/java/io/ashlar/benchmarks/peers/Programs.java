@@ -33,7 +33,10 @@ final class Programs {
         return program;
     }
 
-    /** Runs one and returns its exit code; what went wrong is told in words. */
+    /**
+     * Runs a benchmark and returns its exit code; expected errors are printed without a stack
+     * trace.
+     */
     static int run(Object program, String... arguments) {
         return new CommandLine(program)
                 .setExecutionExceptionHandler((e, line, _) -> {

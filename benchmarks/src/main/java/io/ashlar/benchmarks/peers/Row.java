@@ -4,7 +4,9 @@ import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is measured, with goals for Ashlar's rate and CPU per operation, relative to Ceph's. */
+/**
+ * The measured workloads, with goals for Ashlar's rate and CPU per operation, relative to Ceph's.
+ */
 enum Row {
     WRITE_4K_1("write-4k-1", "random write 4 KiB, 1", new Load("randwrite", 4096, 1), 5, 0),
     WRITE_4K_32("write-4k-32", "random write 4 KiB, 32", new Load("randwrite", 4096, 32), 10, 0.1),
@@ -34,7 +36,7 @@ enum Row {
             0),
     /** One operation is 1 MiB. */
     REBUILD("rebuild", "rebuild of an empty node", null, 0, 0),
-    /** Ashlar alone; the goal is a part of its own rate when it is warm. */
+    /** Ashlar only; the goal is a fraction of its own warm rate. */
     FIRST("first", "first 12 s", new Load("randwrite", 4096, 1), 0.5, 0),
     /** The goal is in processors. */
     IDLE("idle", "idle", null, 0, 0.03);
@@ -71,7 +73,7 @@ enum Row {
         return id;
     }
 
-    /** For readers: what, and how many at a time. */
+    /** The workload and queue depth, for the tables. */
     String text() {
         return text;
     }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Whether an operation costs more where there are many volumes, or many sessions. */
+/** Measures whether the CPU cost per operation grows with the number of volumes or sessions. */
 @Command(
         name = "bin/test bench scale",
         description =
@@ -57,7 +57,7 @@ final class ScaleBenchmark implements Runnable {
             }
             Meter meter = new Meter(place, demo);
 
-            // What is compared lies between two of what it is compared with: nodes go on learning.
+            // Baselines before and after bracket the measurement, because the JIT keeps optimizing.
             Map<Row, Double> before = cpuMicros(initiator, demo, meter);
             Process waiting = initiator.idle(demo.lun(), sessions - 1, SESSION_SECONDS);
             Map<Row, Double> withSessions = cpuMicros(initiator, demo, meter);

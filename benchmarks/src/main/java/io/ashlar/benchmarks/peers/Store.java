@@ -2,12 +2,12 @@ package io.ashlar.benchmarks.peers;
 
 import java.util.List;
 
-/** One that runs and serves a volume. */
+/** A running store that serves a volume. */
 interface Store {
-    /** Which version it is, for a reader of the figures. */
+    /** Its version, for the report. */
     String version();
 
-    /** The best way to its volume, as of now. */
+    /** The current optimal path to its volume. */
     Lun lun();
 
     /** All of its processes. */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Linux' iSCSI target in user space, before a file or before a volume of Ceph. */
+/** tgt, the user-space iSCSI target, backed by a file or a Ceph image. */
 final class TgtServer implements Store {
     private static final String TARGET = "iqn.2026-11.io.ashlar:peer";
     private static final int PORT = 3260;

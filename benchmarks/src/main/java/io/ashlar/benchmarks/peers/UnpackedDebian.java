@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Programs of Debian's packages, which are not installed but unpacked, once. What runs there sees
- * its state as {@code /srv}, a directory of the workplace, and writes nowhere else.
+ * Runs programs from Debian packages that are unpacked instead of installed. They see their state
+ * directory as {@code /srv}, and write nowhere else.
  */
 final class UnpackedDebian {
     private static final Duration UNPACK_LIMIT = Duration.ofMinutes(10);
@@ -21,7 +21,7 @@ final class UnpackedDebian {
     private final Path state;
 
     /**
-     * @param name of the directory to keep them in, and of that for their state
+     * @param name of the directories for the packages and for their state
      */
     UnpackedDebian(Workplace place, String name, List<String> packages) {
         this.place = place;
@@ -39,7 +39,7 @@ final class UnpackedDebian {
         }
     }
 
-    /** Its {@code /srv}, from outside. */
+    /** The host path of its {@code /srv}. */
     Path state() {
         return state;
     }

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A temporary directory and the processes that work in it. Both go when it is closed, or when this
- * process is interrupted or ended by a signal. Every program and every wait has a time limit.
+ * A benchmark's temporary directory and child processes. Both are cleaned up on close, on an
+ * interrupt, or on a signal. Every program and every wait has a timeout.
  */
 final class Workplace implements AutoCloseable {
     private static final Duration END_LIMIT = Duration.ofSeconds(20);
@@ -53,7 +53,7 @@ final class Workplace implements AutoCloseable {
         return directory;
     }
 
-    /** What is to be done at the end, the latest first. */
+    /** Registers a cleanup action; they run in reverse order. */
     synchronized void atEnd(Runnable ending) {
         checkOpen();
         endings.push(ending);
@@ -66,18 +66,18 @@ final class Workplace implements AutoCloseable {
     }
 
     /**
-     * Starts a program that goes on until the end; what it says is kept in {@code NAME.log}.
-     * Signals from a terminal do not reach it.
+     * Starts a background program, with its output in {@code NAME.log}. Signals from the terminal
+     * do not reach it.
      */
     Process start(String name, List<String> command) {
         List<String> line = new ArrayList<>(List.of("setsid"));
         line.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(line);
-        builder.environment().put("ASHLAR_NO_BUILD", "1"); // what started this has built it
+        builder.environment().put("ASHLAR_NO_BUILD", "1"); // the caller has already built it
         builder.redirectInput(Path.of("/dev/null").toFile());
         builder.redirectErrorStream(true);
         builder.redirectOutput(log(name).toFile());
-        synchronized (this) { // so that none is started unseen while this is cleared
+        synchronized (this) { // so that no process starts during the cleanup
             try {
                 checkOpen();
                 Process process = builder.start();
@@ -103,7 +103,7 @@ final class Workplace implements AutoCloseable {
         return process;
     }
 
-    /** Runs a program to its end and returns what it said. */
+    /** Runs a program to completion, and returns its output. */
     String run(Duration limit, List<String> command) {
         String name = "command-" + Path.of(command.getFirst()).getFileName();
         Process process = start(name, command);
@@ -114,7 +114,7 @@ final class Workplace implements AutoCloseable {
                             .formatted(limit.toSeconds(), String.join(" ", command), said(name)));
         }
         synchronized (this) {
-            checkOpen(); // else it has ended because this process is to end
+            checkOpen(); // the cleanup may have killed it
         }
         if (process.exitValue() != 0) {
             throw new BenchmarkException(
@@ -124,7 +124,7 @@ final class Workplace implements AutoCloseable {
         return read(name);
     }
 
-    /** Waits for what must come about; {@code state} tells how things stand if it does not. */
+    /** Waits for a condition; {@code state} describes the situation on a timeout. */
     static void await(
             String what, Duration limit, BooleanSupplier condition, Supplier<String> state) {
         long begun = System.nanoTime();
@@ -145,10 +145,7 @@ final class Workplace implements AutoCloseable {
         }
     }
 
-    /**
-     * What a program that was started here said, for an error; the middle is left out if it is
-     * long.
-     */
+    /** A started program's output, for an error message; the middle of a long one is omitted. */
     String said(String name) {
         String text = read(name);
         return text.length() <= 2 * WORDS_MAX
@@ -178,7 +175,7 @@ final class Workplace implements AutoCloseable {
         }
     }
 
-    /** Ends a program, and what it has started. */
+    /** Kills a program and its descendants. */
     static void end(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
@@ -191,7 +188,7 @@ final class Workplace implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // It runs already.
+            // The hook is already running.
         }
     }
 
@@ -203,7 +200,7 @@ final class Workplace implements AutoCloseable {
         while (!endings.isEmpty()) {
             try {
                 endings.pop().run();
-            } catch (BenchmarkException e) { // the others are to be done all the same
+            } catch (BenchmarkException e) { // the remaining actions must still run
                 System.err.println(e.getMessage());
             }
         }

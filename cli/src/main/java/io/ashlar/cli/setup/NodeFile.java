@@ -131,7 +131,7 @@ public final class NodeFile {
                                         "run this as root, after the node has started")));
     }
 
-    /** The same, but without a token for a user who may not read it. */
+    /** Like {@link #localCredentials}, but without the token if the user cannot read it. */
     public Optional<Credentials> readableCredentials() {
         Optional<TlsDirectory> tls = tlsDirectory().filter(each -> Files.isReadable(each.caFile()));
         return tls.isPresent() && Files.isReadable(localTokenFile())

@@ -101,9 +101,7 @@ public final class VoterLoop {
         isolated.check(server.client().voters(), isLeader, isDeaf, clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
-                            "{} leads the control plane, but hears no majority of its voters: it"
-                                    + " hands over to {}; look for a fault of the network towards this"
-                                    + " node",
+                            "{} is the Raft leader but receives from no majority of the voters, and transfers leadership to {}; check the network towards this node",
                             self,
                             to);
                     await("the hand-over to " + to, server.transferLeadership(to));

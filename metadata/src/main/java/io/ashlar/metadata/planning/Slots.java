@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * they cannot all be met.
  */
 public final class Slots {
-    /** Most chains in one plan; the next plan goes on. */
+    /** Maximum chains per plan; the next plan continues. */
     private static final int CHAINS_MAX = 256;
 
     private final int replicas;

@@ -176,7 +176,7 @@ final class PeerAddresses {
         if (searches == SEARCHES_BEFORE_WARNING) {
             tried.keySet().retainAll(absent);
             LOG.warn(
-                    "{} hears of no leader of the control plane, and does not find {}; start them, or"
+                    "{} has no contact with a Raft leader, and cannot reach {}; start them, or"
                             + " if they have other addresses now, name these under 'voters' in the"
                             + " configuration of each node",
                     config.node(),

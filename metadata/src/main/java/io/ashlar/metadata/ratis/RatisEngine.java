@@ -417,7 +417,7 @@ public final class RatisEngine implements ConsensusEngine {
             case NONE -> {}
             case RECONNECT -> {
                 LOG.warn(
-                        "the Raft log of {} stands still at index {} while the cluster commits"
+                        "the Raft log of {} is stuck at index {} while the cluster commits"
                                 + " entries; check that the leader reaches {}",
                         config.node(),
                         committed,

@@ -106,7 +106,7 @@ public record ApiRequest(
                     ApiException.invalid(
                             (field.isEmpty() ? "a" : "'" + field + "': the")
                                     + " number is out of its range",
-                            "correct it; GET /v1/openapi.json tells the fields and their types");
+                            "correct it; GET /v1/openapi.json lists the fields and their types");
             case StreamReadException _ -> {
                 var place = e.getLocation();
                 yield ApiException.invalid(
@@ -120,7 +120,7 @@ public record ApiRequest(
             case MismatchedInputException wrong when !field.isEmpty() ->
                     ApiException.invalid(
                             "'" + field + "' is not " + kind(wrong.getTargetType()),
-                            "correct it; GET /v1/openapi.json tells the fields and their types");
+                            "correct it; GET /v1/openapi.json lists the fields and their types");
             default ->
                     ApiException.invalid(
                             "the body is not what is expected",

@@ -122,7 +122,7 @@ public final class ControlAccess {
 
     /** Waits for the outcome. After a timeout the command may still be applied. */
     private static Outcome outcome(CompletableFuture<Outcome> future) {
-        Outcome outcome = await(future, new Outcome.Unknown("it is still under way"));
+        Outcome outcome = await(future, new Outcome.Unknown("it is still in progress"));
         if (outcome instanceof Outcome.Unknown) {
             ChangeRequest.current().ifPresent(ChangeRequest::onUnknownOutcome);
         }

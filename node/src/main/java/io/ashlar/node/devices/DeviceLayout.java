@@ -49,8 +49,8 @@ final class DeviceLayout {
         record LeaveOut(DeviceId device, String reason) implements Action {}
 
         /**
-         * It stands for a device that has not failed, but is not mounted or not accessible. Nothing
-         * is written there, and a later start uses the device again.
+         * It is matched to a device that has not failed, but is not mounted or not accessible.
+         * Nothing is written there, and a later start uses the device again.
          *
          * @param reason includes the remedy
          */

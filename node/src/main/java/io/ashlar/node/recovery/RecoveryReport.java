@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a recovery keeps and loses, for the administrator who decides on it. */
+/** The report of what a recovery keeps and loses, for the administrator's decision. */
 final class RecoveryReport {
     private static final int GROUPS_NAMED_MAX = 8;
 

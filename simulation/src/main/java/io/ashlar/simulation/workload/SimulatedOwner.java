@@ -31,23 +31,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner's part of one process, driving the groups directly: it fences every group with its
- * access epoch, and then keeps a few clients reading and writing. Writes that overlap are issued
- * one after the other, as owners do (docs/protocol.md, "One write per block").
+ * A simplified volume owner that drives the placement groups directly: it installs its access epoch
+ * in every group, then runs a few clients that read and write. Overlapping writes are serialized,
+ * as real owners do (docs/protocol.md, "One write per block").
  */
 public final class SimulatedOwner {
     /**
-     * What its clients do.
+     * The clients' workload.
      *
-     * @param regions all that is written and read
-     * @param clients requests in flight per volume, at most
-     * @param thinkNanosMin shortest pause of a client
-     * @param thinkNanosMax longest pause of a client
-     * @param writeShare of the requests, 0 to 1
-     * @param patienceNanos after one to four times that long a host aborts or takes another path
-     * @param overlapShare how often a host does not mind that it has another request there
-     * @param compareShare of a host's writes of one sector, how many compare first
-     * @param orShare of a host's writes, how many set bits of what is there
+     * @param regions the regions that are written and read
+     * @param clients maximum requests in flight per volume
+     * @param thinkNanosMin shortest think time
+     * @param thinkNanosMax longest think time
+     * @param writeShare fraction of requests that write
+     * @param patienceNanos a host aborts or fails over after one to four times this timeout
+     * @param overlapShare how often a host issues a request that overlaps one of its own
+     * @param compareShare fraction of one-sector writes that are COMPARE AND WRITE
+     * @param orShare fraction of writes that are ORWRITE
      */
     public record Settings(
             List<Region> regions,
@@ -59,7 +59,7 @@ public final class SimulatedOwner {
             double overlapShare,
             double compareShare,
             double orShare) {
-        /** One region, or two that lie side by side. */
+        /** One region, or two adjacent ones. */
         List<Region> someRegions(List<Region> from, SimRandom random) {
             int index = random.nextInt(from.size());
             Region one = from.get(index);
@@ -86,9 +86,7 @@ public final class SimulatedOwner {
     private boolean working = true;
 
     /**
-     * An owner.
-     *
-     * @param onFlushed gets what a flush has covered, at the instant of its answer
+     * @param onFlushed gets the writes that a flush covered, when it completes
      */
     public SimulatedOwner(
             SimProcess process,
@@ -107,17 +105,16 @@ public final class SimulatedOwner {
         metadata.watch(shard, this::onState);
     }
 
-    /** The clients issue nothing new. */
+    /** Stops the clients from issuing new requests. */
     public void stopWork() {
         working = false;
     }
 
-    /** The clients go on. */
+    /** Resumes the clients. */
     public void startWork() {
         working = true;
     }
 
-    /** Requests that are not yet answered. */
     public int inFlight() {
         int count = 0;
         for (Tenure tenure : tenures.values()) {
@@ -179,7 +176,7 @@ public final class SimulatedOwner {
     private final class Tenure {
         final VolumeRecord record;
 
-        /** The size, as this process's view has it. */
+        /** The size in this process's view. */
         long bytes;
 
         final Pool pool;
@@ -187,7 +184,7 @@ public final class SimulatedOwner {
         final List<Region> regions = new ArrayList<>();
         final List<Region> writing = new ArrayList<>();
 
-        /** What its regions hold, where it knows. */
+        /** The value of each region, where it is known. */
         final Map<String, Long> known = new TreeMap<>();
 
         final List<Shard.Cancellable> submitted = new ArrayList<>();
@@ -287,7 +284,7 @@ public final class SimulatedOwner {
         }
 
         void work() {
-            if (ended || regions.isEmpty()) { // only rivals want it, who are hosts
+            if (ended || regions.isEmpty()) { // only simulated hosts use this volume
                 return;
             }
             if (!working) {
@@ -323,7 +320,7 @@ public final class SimulatedOwner {
             }
         }
 
-        /** Has one group force its logs: what was acknowledged by now can be lost no more. */
+        /** Makes one group fsync, so that the writes acknowledged so far become durable. */
         private void flush(PgId pg) {
             List<Operation> acknowledged = new ArrayList<>();
             for (Region region : regions) {
@@ -371,7 +368,9 @@ public final class SimulatedOwner {
                     reply -> written(request, parts, reply));
         }
 
-        /** ORWRITE: the next bit of what it knows to be there, so that one value only is right. */
+        /**
+         * An ORWRITE that sets the next bit of the known value, so that only one result is correct.
+         */
         private void setBits(Region part) {
             Long holds = known.get(part.register());
             long bits = holds == null ? 0 : Region.nextBit(holds);

@@ -23,25 +23,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator who takes snapshots of volumes while hosts write, looks at them again and again, and
- * deletes some (F5). To the history a snapshot is a read of each of its registers at the very
- * instant at which the control log froze them, whatever their owners were told.
+ * Takes snapshots while hosts write, reads them repeatedly, and deletes some (F5). In the history,
+ * a snapshot is a read of each of its registers at the instant at which the control log froze them.
  */
 public final class SnapshotWorkload {
-    /** What it uses of the cluster. */
+    /** The workload's access to the cluster. */
     public interface Studio {
         ControlState newest();
 
-        /** Some running process; null if there is none. */
+        /** Any running process; null if there is none. */
         @Nullable Camera camera();
 
         void delete(VolumeId volume, long layer);
 
-        /** Takes a snapshot of all volumes, while nobody writes to them. */
+        /** Takes a snapshot of all volumes while no host writes. */
         void freeze(String name);
     }
 
-    /** A process by which it takes snapshots and reads them. */
+    /** A process through which snapshots are taken and read. */
     public record Camera(VolumeSnapshots snapshots, BlockGroups groups, Shard shard) {}
 
     /** A register in a snapshot. */
@@ -62,7 +61,7 @@ public final class SnapshotWorkload {
 
     private static final long GAP_NANOS = SimWorld.SECOND;
 
-    /** With so many it deletes before it takes more: a scrub compares all of their layers. */
+    /** At this count it deletes before it takes more, because a scrub compares all their layers. */
     private static final int SNAPSHOTS_MAX = 8;
 
     private final SimWorld world;
@@ -105,7 +104,7 @@ public final class SnapshotWorkload {
         start();
     }
 
-    /** Of one volume, or of all at one moment. */
+    /** Snapshots one volume, or all of them atomically. */
     private void take() {
         Camera camera = studio.camera();
         if (camera == null) {
@@ -123,7 +122,7 @@ public final class SnapshotWorkload {
                         outcome -> world.trace("snapshot %s: %s", name, outcome));
     }
 
-    /** The control log has moved on; nobody has seen it yet. */
+    /** Called on each commit, before any node sees it. */
     public void onState(ControlState state) {
         shots.removeIf(shot -> !isThere(state, shot.chunk));
         for (VolumeRecord volume : state.volumes().values()) {
@@ -160,7 +159,7 @@ public final class SnapshotWorkload {
         }
     }
 
-    /** Looks at everything that there is. */
+    /** Reads every register of every snapshot. */
     public void lookAtAll(Runnable done) {
         int[] left = {shots.size()};
         if (shots.isEmpty()) {
@@ -226,7 +225,7 @@ public final class SnapshotWorkload {
                     throw new Violation("F5", shot.chunk + " is not shown: " + reason);
                 }
             }
-            case PgReply.Unrecovered _ -> {} // no member has it intact
+            case PgReply.Unrecovered _ -> {} // no intact replica
             case PgReply.Busy _,
                     PgReply.Fenced _,
                     PgReply.OutOfSpace _,
@@ -237,8 +236,8 @@ public final class SnapshotWorkload {
     }
 
     /**
-     * Deletes every snapshot that there is. One more is taken first: what hosts have overwritten
-     * since the last one is looked for only then, or within the hour.
+     * Deletes all snapshots. It takes one more first, because blocks overwritten since the last
+     * snapshot are otherwise reclaimed only within an hour.
      */
     public void deleteAll() {
         studio.freeze("last");

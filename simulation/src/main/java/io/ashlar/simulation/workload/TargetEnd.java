@@ -17,11 +17,11 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * A node's end of an iSCSI connection: the machine that ships, and in place of its socket a receive
- * queue that is read at its own pace, in pieces that know nothing of PDUs.
+ * A node's end of a simulated iSCSI connection: the production state machine, with a receive queue
+ * in place of its socket. The queue is read at a random pace, in pieces that ignore PDU boundaries.
  */
 final class TargetEnd implements Effects {
-    /** What arrives at the host, in order. */
+    /** The host's callbacks, in order of arrival. */
     interface Host {
         void onPdu(byte[] bytes);
 
@@ -44,7 +44,7 @@ final class TargetEnd implements Effects {
     private boolean closed;
 
     /**
-     * @param shard may serve other connections, too: those of a session have one
+     * @param shard shared by all connections of a session
      */
     TargetEnd(
             TargetContext target,
@@ -81,7 +81,7 @@ final class TargetEnd implements Effects {
         readSoon();
     }
 
-    /** The transport is gone; the process learns of it when it looks. */
+    /** Drops the transport; the process notices asynchronously. */
     void lose() {
         process.after(
                 0,
@@ -94,9 +94,7 @@ final class TargetEnd implements Effects {
                         }));
     }
 
-    /**
-     * Now and then the socket is long in being read, or the thread in coming back from elsewhere.
-     */
+    /** Schedules a read. Occasionally the read is delayed, or the event loop stalls. */
     private void readSoon() {
         SimWorld world = process.world();
         long wait = random.skewed(SimWorld.MICRO, SimWorld.MILLI);

@@ -1,4 +1,4 @@
-/** Who uses the simulated cluster, and who breaks it. */
+/** The workloads and the fault injection of the simulation. */
 @NullMarked
 package io.ashlar.simulation.workload;
 

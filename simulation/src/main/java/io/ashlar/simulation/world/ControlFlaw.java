@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A rule of the control state machine that is broken, to test the checkers. The state machine that
- * ships is asked under changed premises; nothing in it knows of this.
+ * A deliberate bug in the control state machine, to test the checkers. Each one calls the
+ * production state machine with an altered state or command.
  */
 public enum ControlFlaw {
     NONE {
@@ -29,7 +29,9 @@ public enum ControlFlaw {
         }
     },
 
-    /** A leader answers reads by itself, if nothing was committed since a majority stood by it. */
+    /**
+     * A leader serves reads without a quorum check, if nothing was committed since its last one.
+     */
     UNCONFIRMED_READS {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -37,7 +39,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** A configuration is changed whatever epoch its proposer saw. */
+    /** A reconfiguration ignores the epoch that its proposer saw. */
     NO_COMPARE {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -53,7 +55,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Who was a member leads after a restart, whatever disk it has now. */
+    /** A restarted member becomes primary even with a different disk. */
     ANY_DEVICE {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -72,7 +74,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Who was a member leads after a restart, though its host has lost what it had cached. */
+    /** A restarted member becomes primary even after its server lost the page cache. */
     ANY_BOOT {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -80,7 +82,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Who leads after a restart takes others in at once, whatever they have lost. */
+    /** A restarted primary keeps the other members, even if they lost their page cache. */
     ANY_COMPANY {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -88,7 +90,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Who once was a member leads after a restart, even if it was taken out. */
+    /** A former member becomes primary after a restart, although it was removed. */
     ANY_MEMBER {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -100,7 +102,7 @@ public enum ControlFlaw {
                     && group.epoch() == change.expectedEpoch()
                     && !group.members().containsKey(change.proposer().node())
                     && state.nodes().get(change.proposer().node()) instanceof NodeRecord record) {
-                // As if it were one, of a process before this one.
+                // Pretend that an earlier incarnation is a member.
                 Member former =
                         new Member(record.id(), 0, record.bootId(), record.devices().getFirst());
                 return ControlStateMachine.apply(
@@ -110,7 +112,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** What the loop says of a job counts, whatever has become of it since the loop looked. */
+    /** The control loop's job update applies even if the job has changed since. */
     JOB_AS_SEEN {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -134,7 +136,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** A job begins although another one is open that it would disturb. */
+    /** A job starts although a conflicting one is open. */
     JOB_TWICE {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -148,7 +150,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** A group that was scrubbed counts as often as it is reported. */
+    /** A scrubbed group is counted each time it is reported. */
     GROUP_TWICE {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -164,7 +166,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** A volume arrives in its new pool whoever has become its owner since the last layer. */
+    /** A pool move completes even if the owner has changed since the last layer was frozen. */
     MOVED_ANYWAY {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -176,7 +178,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** A new pool gets the id of one that was deleted, if that was the newest. */
+    /** A new pool reuses the id of the newest deleted pool. */
     POOL_AGAIN {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -187,7 +189,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Who cancels a drain leaves its node draining. */
+    /** Cancelling a drain leaves its node draining. */
     CANCELLED_DRAIN {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -198,7 +200,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** Whoever makes a draining node active leaves its drain open. */
+    /** Uncordoning a draining node leaves its drain job open. */
     OPEN_DRAIN {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -210,7 +212,7 @@ public enum ControlFlaw {
         }
     },
 
-    /** What a volume had beyond its end shows again when it grows. */
+    /** Data beyond a shrunk volume's end reappears when it grows. */
     SHRUNK_WHOLE {
         @Override
         Result apply(ControlState state, long index, Command command) {
@@ -236,10 +238,10 @@ public enum ControlFlaw {
         }
     };
 
-    /** What the state machine would answer, if it had this flaw. */
+    /** Applies a command with this flaw. */
     abstract Result apply(ControlState state, long index, Command command);
 
-    /** As if the host of the member that wants to lead, or those of the others, still ran on. */
+    /** Pretends that the proposer's server, or the other members' servers, did not reboot. */
     private static Result withPresentBoots(
             ControlState state, long index, Command command, boolean ofLeader) {
         ControlState premises = state;

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What a device holds of one placement group, as it is at one instant. */
+/** A simulated device's contents for one placement group. */
 final class GroupStore {
-    /** A block that is lost is damaged too; its data is of no meaning. */
+    /** A lost block also counts as corrupt; its data is meaningless. */
     private record Block(Payload data, int checksum, boolean damaged, boolean lost) {}
 
     private static final Block LOST =
@@ -83,7 +83,7 @@ final class GroupStore {
         }
     }
 
-    /** Takes the entry with only so many of its blocks. */
+    /** Applies an entry with only its first blocks, as a torn write. */
     void applyTorn(StoreOp.Append append, int blocks) {
         log.add(append.entry());
         BlockRange range = append.entry().range();
@@ -122,7 +122,7 @@ final class GroupStore {
         }
     }
 
-    /** Number of the first damaged block of the range, or -1. */
+    /** The number of the first corrupt block in the range, or -1. */
     int firstDamaged(BlockRange range) {
         NavigableMap<Integer, Block> blocks = chunks.get(range.chunk());
         if (blocks != null) {
@@ -154,7 +154,7 @@ final class GroupStore {
         return new Inspection(checksums, damaged);
     }
 
-    /** The blocks that are damaged, by chunk. */
+    /** The corrupt blocks, by chunk. */
     Map<ChunkId, Set<Integer>> damaged() {
         Map<ChunkId, Set<Integer>> damaged = new TreeMap<>();
         chunks.forEach((chunk, blocks) ->
@@ -184,7 +184,7 @@ final class GroupStore {
         return new Blocks(Payload.of(data), checksums);
     }
 
-    /** The ranges that hold what some layers show of a range. */
+    /** The stored ranges that supply a range's data through these layers. */
     List<BlockRange> find(List<LayerSpan> layers, BlockRange range) {
         return ChunkLayers.find(
                 layers,
@@ -192,7 +192,7 @@ final class GroupStore {
                 span -> above(span.volume(), range.chunk().index(), span.first(), span.last()));
     }
 
-    /** What some layers show, whether it is damaged or not. */
+    /** Reads through layers without checking for corruption. */
     Blocks readLayers(List<LayerSpan> layers, BlockRange range) {
         byte[] data = new byte[range.count() * Sizes.BLOCK_BYTES];
         for (BlockRange part : find(layers, range)) {
@@ -240,7 +240,7 @@ final class GroupStore {
         return above;
     }
 
-    /** What a reader gets that compares no checksums: damaged blocks, with checksums to match. */
+    /** Reads without checksum verification: corrupt data is returned with matching checksums. */
     Blocks readUnverified(BlockRange range) {
         Blocks whole = read(range);
         int damaged = firstDamaged(range);
@@ -252,7 +252,7 @@ final class GroupStore {
         return Blocks.checksummed(Payload.of(data));
     }
 
-    /** Damages one block that is there, so that its checksum no longer matches; tells which. */
+    /** Corrupts a random stored block, and returns its description. */
     String damage(SimRandom random) {
         if (chunks.isEmpty()) {
             return "nothing";
@@ -276,9 +276,10 @@ final class GroupStore {
     }
 
     /**
-     * Of what is intact and, for a device's answer, of what is damaged in a way of its own.
+     * A digest of a chunk.
      *
-     * @param damagedToo false for the comparison of intact contents
+     * @param damagedToo whether corrupt blocks contribute a distinct value, as on a device; false
+     *     compares only intact contents
      */
     long digest(ChunkId chunk, boolean damagedToo) {
         NavigableMap<Integer, Block> blocks = chunks.get(chunk);

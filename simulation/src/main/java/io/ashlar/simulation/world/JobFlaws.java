@@ -10,11 +10,11 @@ import io.ashlar.metadata.state.VolumeRecord;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** States as a {@link ControlFlaw} of jobs needs them. */
+/** Builds the altered states for the {@link ControlFlaw}s of jobs. */
 final class JobFlaws {
     private JobFlaws() {}
 
-    /** As if the job ran, and always had. */
+    /** The state with this job running. */
     static ControlState running(ControlState state, JobRecord job) {
         return with(
                 state,
@@ -31,7 +31,7 @@ final class JobFlaws {
                         job.index()));
     }
 
-    /** A group more is done, though none is less to do. */
+    /** Counts one more group as done, without removing one from the remaining set. */
     static JobRecord oneMoreDone(JobRecord job) {
         return new JobRecord(
                 job.id(),
@@ -46,7 +46,10 @@ final class JobFlaws {
                 job.index());
     }
 
-    /** As if whoever owns a volume now had held since its last layer was frozen. */
+    /**
+     * Pretends that each moving volume's current owner has held I/O since the last layer was
+     * frozen.
+     */
     static ControlState heldByAnybody(ControlState state) {
         ControlState held = state;
         for (JobRecord job : state.jobs().all().values()) {
@@ -99,12 +102,12 @@ final class JobFlaws {
         return of(state, state.nodes(), jobs);
     }
 
-    /** Nodes as they were before. */
+    /** Restores the nodes of an earlier state. */
     static ControlState withNodesOf(ControlState state, ControlState before) {
         return of(state, before.nodes(), state.jobs());
     }
 
-    /** As if no pool had ever been deleted. */
+    /** Resets the next pool id, as if no pool had been deleted. */
     static ControlState forgettingPools(ControlState state) {
         int next = state.pools().isEmpty() ? 1 : state.pools().lastKey() + 1;
         return of(state, next, state.nodes(), state.jobs());

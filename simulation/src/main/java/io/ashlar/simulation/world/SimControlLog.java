@@ -13,21 +13,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's control log: one list of commands that the real state machine applies. What it
- * promises is what Raft promises, no more: a command needs a leader and a majority, may be applied
- * long after its proposer gave up, and views lag, each by its own time.
+ * A model of the Raft log: one list of commands, applied by the real state machine. It guarantees
+ * only what Raft does: a command needs a leader and a majority, may commit long after its proposer
+ * timed out, and each view lags independently.
  */
 public final class SimControlLog {
     /**
-     * How unpleasant the log is.
+     * The log's delays and faults.
      *
      * @param commitNanosMin fastest commit
-     * @param commitNanosMax slowest usual commit
+     * @param commitNanosMax slowest normal commit
      * @param lateChance how often a command takes up to {@code lateNanosMax} instead
      * @param lateNanosMax slowest commit
-     * @param lostChance how often a command is never applied, and its proposer told Unknown
-     * @param viewLagNanosMax slowest usual step of a view
-     * @param flaw which rule of the state machine is broken
+     * @param lostChance how often a command is dropped, with the outcome Unknown
+     * @param viewLagNanosMax slowest normal update of a view
+     * @param flaw the injected bug of the state machine
      */
     public record Settings(
             long commitNanosMin,
@@ -37,7 +37,7 @@ public final class SimControlLog {
             double lostChance,
             long viewLagNanosMax,
             ControlFlaw flaw) {
-        /** The same with a rule broken. */
+        /** A copy with an injected bug. */
         public Settings with(ControlFlaw other) {
             return new Settings(
                     commitNanosMin,
@@ -54,22 +54,22 @@ public final class SimControlLog {
     private static final long ELECTION_NANOS_MIN = 300 * SimWorld.MILLI;
     private static final long ELECTION_NANOS_MAX = 2 * SimWorld.SECOND;
 
-    /** How long a leader that hears nobody stays: what its real loop takes to hand over. */
+    /** How long an isolated leader stays leader: the time that the real one takes to step down. */
     private static final long DEAF_LEAD_NANOS = 3 * SimWorld.SECOND;
 
-    /** For how long a leader that is cut off takes itself for one, at most. */
+    /** How long a partitioned leader can believe that it still leads. */
     private static final long FORMER_LEAD_NANOS = 4 * SimWorld.SECOND;
 
-    /** After so long a leader takes note that a node does not follow any more. */
+    /** The time after which the leader reports a node as not following. */
     private static final long LOST_NANOS = 4 * SimWorld.SECOND;
 
-    /** How far behind a view may begin, in commands. */
+    /** The maximum number of commands that a new view starts behind. */
     private static final int SNAPSHOT_EVERY = 60;
 
-    /** How long a proposer waits before it is told Unknown. */
+    /** The timeout after which a proposal's outcome is Unknown. */
     static final long PROPOSER_PATIENCE_NANOS = 5 * SimWorld.SECOND;
 
-    /** A leader that has lost its majority and does not know it; it has no newer entries. */
+    /** A leader that has lost its majority without noticing; it has no newer entries. */
     private record FormerLeader(NodeId node, int position, long untilNanos) {}
 
     private final SimWorld world;
@@ -86,7 +86,7 @@ public final class SimControlLog {
     private @Nullable NodeId leader;
     private @Nullable FormerLeader former;
 
-    /** Up to where a majority has stood by a leader that was asked for a read index. */
+    /** The log position of the last quorum check for a read index. */
     private int confirmedPosition;
 
     private boolean electing;
@@ -120,7 +120,7 @@ public final class SimControlLog {
         return states.getLast();
     }
 
-    /** Tells of every new state at the instant of its commit: for invariants. */
+    /** Registers an invariant check that sees every state when it commits. */
     public void observe(Consumer<ControlState> observer) {
         observers.add(observer);
     }
@@ -133,14 +133,14 @@ public final class SimControlLog {
         return outcomes.get(position);
     }
 
-    /** How many states there have been, less one. */
+    /** The position of the newest state. */
     public int newestPosition() {
         return states.size() - 1;
     }
 
     /**
-     * The client of a new process. Its view begins a little before where the node's last stood, or
-     * far before, as with a snapshot that is old.
+     * Creates a new process's client. Its view starts slightly before the node's last position, or
+     * far before it, as after loading an old snapshot.
      */
     public SimMetadata client(SimProcess process) {
         NodeId node = process.id().node();
@@ -156,18 +156,18 @@ public final class SimControlLog {
         return client;
     }
 
-    /** The view of the node's next process begins there, however far back that is. */
+    /** Makes the view of the node's next process start at this position. */
     public void beginNextViewAt(NodeId node, int position) {
         nextPositions.put(node, position);
     }
 
-    /** Applies a command at once, as the founder of a cluster does before anything runs. */
+    /** Applies a command immediately, as during bootstrap. */
     public Outcome applyNow(Command command) {
         append(command);
         return outcomes.getLast();
     }
 
-    /** The same of a command that cannot be refused. */
+    /** Like {@link #applyNow}, for a command that must succeed. */
     public Outcome.Applied applySurely(Command command) {
         return switch (applyNow(command)) {
             case Outcome.Applied applied -> applied;
@@ -229,7 +229,7 @@ public final class SimControlLog {
         return present != null && network.passesBothWays(node, present);
     }
 
-    /** Whether what the node asks reaches a leader that has a majority. */
+    /** Whether the node's requests reach a leader that has a majority. */
     boolean isHeard(NodeId node) {
         NodeId present = leader();
         return isInTouch(node)
@@ -238,8 +238,8 @@ public final class SimControlLog {
     }
 
     /**
-     * Where a node's view must stand for a read that begins now; -1 while nobody can tell. A
-     * majority stands by the leader that tells, after it was asked.
+     * The read index for a read that starts now, after a quorum check; -1 if no leader can confirm
+     * one.
      */
     int readPosition(NodeId node) {
         if (isHeard(node)) {
@@ -257,7 +257,7 @@ public final class SimControlLog {
         return last.position;
     }
 
-    /** What the leader knows of a node that cannot talk to it. */
+    /** Whether the leader considers a node to be following. */
     boolean isFollowing(NodeId node) {
         SimProcess process = voters.get(node);
         if (process != null && process.isRunning() && isInTouch(node)) {
@@ -272,19 +272,19 @@ public final class SimControlLog {
         return List.copyOf(voters.keySet());
     }
 
-    /** The lead goes to this node, as an operator may ask. */
+    /** Transfers leadership to this node. */
     public void handOver(NodeId to) {
         if (hasMajority(to)) {
             leader = to;
         }
     }
 
-    /** Whether some command may still be applied, whoever proposed it. */
+    /** Whether any proposal can still commit. */
     public boolean hasProposals() {
         return proposals > 0;
     }
 
-    /** Takes a proposal; it is applied at most once, at some time or never. */
+    /** Accepts a proposal; it commits at most once, possibly never. */
     void propose(SimProcess proposer, Command command, Consumer<Integer> applied) {
         long delay = random.skewed(settings.commitNanosMin, settings.commitNanosMax);
         if (random.chance(settings.lateChance)) {
@@ -306,7 +306,7 @@ public final class SimControlLog {
             applied.accept(newestPosition());
             return;
         }
-        // Without a majority it waits. A proposer that gave up may still be surprised later.
+        // Without a majority it waits. It may still commit after its proposer has timed out.
         boolean hopeless = world.nowNanos() - sinceNanos > PROPOSER_PATIENCE_NANOS;
         if (!hopeless || random.chance(0.95)) {
             world.after(RETRY_NANOS, () -> tryCommit(proposer, command, applied, sinceNanos));

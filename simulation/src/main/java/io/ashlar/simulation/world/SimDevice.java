@@ -46,7 +46,7 @@ public final class SimDevice implements ChunkDevice {
         }
     }
 
-    /** A batch that waits for the next sync, since results come in order too. */
+    /** A batch that waits for the next fsync; results are delivered in order too. */
     private record Decided(Batch batch, WriteResult result) {}
 
     private final SimDisk disk;
@@ -54,7 +54,7 @@ public final class SimDevice implements ChunkDevice {
     private final Map<PgId, ArrayDeque<Batch>> waiting = new HashMap<>();
     private final List<Decided> decided = new ArrayList<>();
 
-    /** Groups of which an entry was refused: later ones are, too. */
+    /** Groups with a rejected log entry; their later entries are rejected too. */
     private final Set<PgId> withGap = new HashSet<>();
 
     private long readingBytes;
@@ -125,7 +125,7 @@ public final class SimDevice implements ChunkDevice {
                     batch.executor.execute(() -> batch.done.accept(WriteResult.DURABLE));
                 } else if (batch.cached && !isDecided(pg)) {
                     batch.executor.execute(() -> batch.done.accept(WriteResult.DURABLE));
-                    continue; // nobody waits for a sync
+                    continue; // needs no fsync
                 } else {
                     decided.add(new Decided(batch, WriteResult.DURABLE));
                 }
@@ -192,7 +192,7 @@ public final class SimDevice implements ChunkDevice {
         }
     }
 
-    /** As {@link #fetch}; never answers once the disk has failed. */
+    /** Like {@link #fetch}, but never completes once the disk has failed. */
     private <T> void fetchUnlessFailed(Supplier<T> value, Executor executor, Consumer<T> done) {
         fetch(
                 value,
@@ -204,7 +204,7 @@ public final class SimDevice implements ChunkDevice {
                 });
     }
 
-    /** Takes the value at some instant between call and callback, and answers later still. */
+    /** Reads the value after a delay, and calls back after another. */
     private <T> void fetch(Supplier<T> value, Executor executor, Consumer<T> done) {
         process.after(
                 disk.applyDelay(),

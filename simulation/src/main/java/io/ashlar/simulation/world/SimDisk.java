@@ -18,21 +18,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One disk, which outlives the processes that use it. It has two sets of contents: what the
- * operating system shows, and what is on the platter. A killed process loses neither; a power cut
- * leaves the platter and a prefix of what was not synced.
+ * A simulated disk, which outlives the processes that use it. It has two versions of its contents:
+ * the page cache and the durable data. A process kill loses neither; a power failure keeps the
+ * durable data and a prefix of the unsynced batches.
  */
 public final class SimDisk {
     /**
-     * How slow the disk is.
+     * The disk's latencies.
      *
-     * @param applyNanosMin fastest application of a batch
-     * @param applyNanosMax slowest usual one
-     * @param syncNanosMin fastest sync
-     * @param syncNanosMax slowest usual one
+     * @param applyNanosMin fastest write to the page cache
+     * @param applyNanosMax slowest normal one
+     * @param syncNanosMin fastest fsync
+     * @param syncNanosMax slowest normal one
      * @param slowChance how often either takes up to {@code slowNanosMax} instead
-     * @param slowNanosMax slowest application, sync or read
-     * @param flaw which promise of a disk it breaks
+     * @param slowNanosMax slowest write, fsync or read
+     * @param flaw the injected bug
      */
     public record Settings(
             long applyNanosMin,
@@ -42,7 +42,7 @@ public final class SimDisk {
             double slowChance,
             long slowNanosMax,
             Flaw flaw) {
-        /** The same with a promise broken. */
+        /** A copy with an injected bug. */
         public Settings with(Flaw other) {
             return new Settings(
                     applyNanosMin,
@@ -55,20 +55,20 @@ public final class SimDisk {
         }
     }
 
-    /** A promise of a disk that is broken, to test the checkers. */
+    /** A deliberate violation of a device's guarantees, to test the checkers. */
     public enum Flaw {
         NONE,
-        /** A batch that a power cut tore counts as far as it was written. */
+        /** A torn batch is partly applied after a power failure. */
         TAKES_TORN_BATCHES,
-        /** After an entry that it refused it takes the next one of the same log. */
+        /** A log entry is accepted after its predecessor was rejected. */
         TAKES_WHAT_FOLLOWS_A_GAP,
-        /** Writes are confirmed when they are applied, not when they are synced. */
+        /** Writes are acknowledged before the fsync. */
         CONFIRMS_EARLY,
-        /** What is read is not compared with its checksum. */
+        /** Reads skip checksum verification. */
         DOES_NOT_VERIFY
     }
 
-    /** Sees every batch at the instant at which it is applied: for invariants. */
+    /** Sees every batch when it is applied, for invariant checks. */
     public interface Observer {
         void applied(SimDisk disk, List<StoreOp> batch);
     }
@@ -130,7 +130,7 @@ public final class SimDisk {
         return Math.max(0, hangsUntilNanos - world.nowNanos());
     }
 
-    /** Answers nothing that is asked of it from now on until so much later, and says nothing. */
+    /** Delays all requests for this long, without an error. */
     public void hang(long nanos) {
         world.trace("disk %s: hangs for %d ms", node, nanos / SimWorld.MILLI);
         hangsUntilNanos = world.nowNanos() + nanos;
@@ -142,7 +142,7 @@ public final class SimDisk {
                 : random.between(min, max);
     }
 
-    /** Shown from here on, also to the next process; not yet on the platter. */
+    /** Writes a batch to the page cache; it is not yet durable. */
     void apply(List<StoreOp> batch) {
         observer.applied(this, batch);
         applyTo(shown, batch);
@@ -155,21 +155,21 @@ public final class SimDisk {
         }
     }
 
-    /** Everything that was applied is on the platter. */
+    /** Makes all applied batches durable. */
     void sync() {
         for (List<StoreOp> batch = unsynced.poll(); batch != null; batch = unsynced.poll()) {
             applyTo(platter, batch);
         }
     }
 
-    /** A prefix of what was not synced survives; the next process sees just that. */
+    /** Simulates a power failure: only a prefix of the unsynced batches survives. */
     public void losePower() {
         int surviving = random.nextInt(unsynced.size() + 1);
         world.trace("disk %s: power cut, %d of %d unsynced", node, surviving, unsynced.size());
         for (int i = 0; i < surviving; i++) {
             applyTo(platter, unsynced.removeFirst());
         }
-        // The next batch may be torn. Its record's checksum tells, so that it does not count.
+        // The next batch may be torn. Its record's checksum detects that, so it is discarded.
         if (has(Flaw.TAKES_TORN_BATCHES) && !unsynced.isEmpty()) {
             applyTorn(unsynced.removeFirst());
         }
@@ -178,7 +178,7 @@ public final class SimDisk {
         platter.forEach((pg, store) -> shown.put(pg, store.copy()));
     }
 
-    /** The entry is there, and only the first of its blocks. */
+    /** Persists the log entry with only a prefix of its blocks. */
     private void applyTorn(List<StoreOp> batch) {
         for (StoreOp op : batch) {
             if (op instanceof StoreOp.Append append) {
@@ -188,12 +188,12 @@ public final class SimDisk {
         }
     }
 
-    /** The device opened by a process. */
+    /** Opens the disk for a process. */
     public SimDevice open(SimProcess process) {
         return new SimDevice(this, process);
     }
 
-    /** Writes are refused from now on, or are not. */
+    /** Sets whether the disk is nearly full, and whether it rejects writes. */
     public void setFull(boolean nearlyFull, boolean full) {
         world.trace("disk %s: nearly full %s, full %s", node, nearlyFull, full);
         this.nearlyFull = nearlyFull;
@@ -215,13 +215,13 @@ public final class SimDisk {
         return nearlyFull || full;
     }
 
-    /** Fails for good. */
+    /** Fails all I/O from now on. */
     public void fail(String reason) {
         world.trace("disk %s: fails, %s", node, reason);
         failure = reason;
     }
 
-    /** Works again, with what is on the platter, as after a change of cables. */
+    /** Makes a failed disk work again with its durable data, as after replacing a cable. */
     public void revive() {
         world.trace("disk %s: works again", node);
         failure = null;
@@ -235,7 +235,7 @@ public final class SimDisk {
         return failure;
     }
 
-    /** Flips bits of one block of some group, in cache and on the platter. */
+    /** Corrupts one random block, both in the page cache and on disk. */
     public void flipBits() {
         if (!shown.isEmpty()) {
             sync();
@@ -247,7 +247,7 @@ public final class SimDisk {
         }
     }
 
-    /** Those of which it has anything. */
+    /** The groups that have any data on this disk. */
     public Set<PgId> groups() {
         Set<PgId> groups = new TreeSet<>();
         shown.forEach((pg, store) -> {
@@ -271,7 +271,7 @@ public final class SimDisk {
         return count;
     }
 
-    /** The same of one pool. */
+    /** The number of stored blocks of one pool. */
     long shownBlockCount(int pool) {
         long count = 0;
         for (PgId pg : groups()) {
@@ -280,24 +280,24 @@ public final class SimDisk {
         return count;
     }
 
-    /** What some layers show to the processes of the host: for invariants. */
+    /** Reads through layers from the page cache, for invariant checks. */
     public Blocks inCache(PgId pg, List<LayerSpan> layers, BlockRange range) {
         return shown(pg).readLayers(layers, range);
     }
 
-    /** What a power cut could not take away of what some layers show: for invariants. */
+    /** Reads through layers from the durable data, for invariant checks. */
     public Blocks onPlatter(PgId pg, List<LayerSpan> layers, BlockRange range) {
         GroupStore store = platter.get(pg);
         return (store == null ? new GroupStore() : store).readLayers(layers, range);
     }
 
-    /** Whether nobody had some block of the range any more when it came here: for invariants. */
+    /** Whether a block of the range is marked as lost, for invariant checks. */
     public boolean isLost(PgId pg, List<LayerSpan> layers, BlockRange range) {
         GroupStore store = platter.get(pg);
         return store != null && store.find(layers, range).stream().anyMatch(store::isLost);
     }
 
-    /** Whether it has a block that lies below a newer one of its volume. */
+    /** Whether it stores a block that a newer layer of the same volume overrides. */
     public boolean hasShadowed(PgId pg) {
         return shown(pg).hasShadowed();
     }
@@ -307,12 +307,12 @@ public final class SimDisk {
         return shown(pg).lastSequence();
     }
 
-    /** The damaged blocks of a group, by chunk, as shown: for invariants. */
+    /** A group's corrupt blocks by chunk, for invariant checks. */
     public Map<ChunkId, Set<Integer>> damaged(PgId pg) {
         return shown(pg).damaged();
     }
 
-    /** Every chunk of a group with the digest of what is intact, as shown: for invariants. */
+    /** The digest of the intact blocks of each chunk of a group, for invariant checks. */
     public Map<ChunkId, Long> digests(PgId pg) {
         Map<ChunkId, Long> digests = new TreeMap<>();
         GroupStore store = shown(pg);

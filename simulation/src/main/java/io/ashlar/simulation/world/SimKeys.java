@@ -6,12 +6,12 @@ import io.ashlar.common.crypt.Sealed;
 import io.ashlar.common.crypt.VolumeKey;
 import java.util.List;
 
-/** Keys for volumes that are encrypted. Nothing that happens depends on them. */
+/** Keys for encrypted volumes. Their values do not affect a run's schedule. */
 public final class SimKeys {
-    /** What every node has. */
+    /** The cluster keys of every node. */
     public static final ClusterKeys CLUSTER = ClusterKeys.of(List.of(Secret.of(new byte[32])));
 
-    /** Of any encrypted volume. */
+    /** The wrapped key of every encrypted volume. */
     public static final Sealed VOLUME = VolumeKey.create(CLUSTER);
 
     private SimKeys() {}

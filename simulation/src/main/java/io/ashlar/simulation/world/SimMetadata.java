@@ -26,7 +26,7 @@ public final class SimMetadata implements MetadataClient {
         }
     }
 
-    /** Something that waits until the view stands at a position. */
+    /** An action that waits until the view reaches a position. */
     private record Waiter(int position, Runnable action) {}
 
     private final SimControlLog log;
@@ -49,13 +49,13 @@ public final class SimMetadata implements MetadataClient {
         return position;
     }
 
-    /** The view stands still for so long, though the process runs. */
+    /** Stops the view from advancing for this long, while the process keeps running. */
     public void freeze(long nanos) {
         process.world().trace("log: view of %s freezes for %d ms", process, nanos / 1_000_000);
         frozenUntilNanos = process.world().nowNanos() + nanos;
     }
 
-    /** Begins to catch up, if there is something to catch up with. */
+    /** Schedules an update if the view is behind the log. */
     void follow() {
         if (!following && position < log.newestPosition() && process.isAlive()) {
             following = true;

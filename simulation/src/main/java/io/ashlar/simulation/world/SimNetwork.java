@@ -14,21 +14,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The wires between the nodes: delays, stalls, cuts in one direction or both, streams that break.
- * Nothing is lost inside a stream, nothing overtakes; what a broken stream still delivers is a
- * prefix that the seed decides.
+ * The simulated network between nodes: delays, stalls, one-way and two-way partitions, and broken
+ * streams. A stream never drops or reorders messages; when it breaks, a seeded prefix of those in
+ * flight is delivered.
  */
 public final class SimNetwork {
     /**
-     * How slow the wires are.
+     * The network's latencies.
      *
      * @param delayNanosMin fastest message
-     * @param delayNanosMax slowest usual message
+     * @param delayNanosMax slowest normal message
      * @param spikeChance how often a message takes up to {@code spikeNanosMax} instead
      * @param spikeNanosMax slowest message
-     * @param codecEvery every so manieth message goes through encode and decode
-     * @param closeFormerStreams whether a receiver drops what is left of a former stream before it
-     *     answers a new one; only a test of the checkers says false
+     * @param codecEvery every n-th message is encoded and decoded
+     * @param closeFormerStreams whether a receiver discards the rest of an old stream before it
+     *     accepts a new one; false only in a test of the checkers
      */
     public record Settings(
             long delayNanosMin,
@@ -38,7 +38,7 @@ public final class SimNetwork {
             int codecEvery,
             boolean closeFormerStreams) {}
 
-    /** Sees every message as it leaves. */
+    /** Sees every message when it is sent. */
     public interface Observer {
         void onSent(ProcessId from, NodeId to, PeerMessage message);
     }
@@ -61,7 +61,7 @@ public final class SimNetwork {
         this.settings = settings;
     }
 
-    /** From now on this one sees all. */
+    /** Sets the observer. */
     public void observe(Observer watching) {
         observer = watching;
     }
@@ -87,7 +87,7 @@ public final class SimNetwork {
         return random;
     }
 
-    /** The transport of a new process; it takes the place of the node's former one. */
+    /** Creates a new process's transport, which replaces the node's previous one. */
     public SimTransport transport(SimProcess process) {
         SimTransport transport = new SimTransport(this, process);
         transports.put(process.id().node(), transport);
@@ -115,8 +115,8 @@ public final class SimNetwork {
     }
 
     /**
-     * Nothing that others send reaches a node any more, and nobody can connect to it; what it has
-     * opened itself stands, the control log's connections among it.
+     * Isolates a node: it receives no messages and accepts no connections. Its outgoing connections
+     * stay up, including those to the control log.
      */
     public void deafen(NodeId node) {
         if (deafSinceNanos.putIfAbsent(node, world.nowNanos()) == null) {
@@ -135,7 +135,7 @@ public final class SimNetwork {
         }
     }
 
-    /** For how long a node has been deaf; 0 if it is not. */
+    /** How long a node has been isolated; 0 if it is not. */
     long deafForNanos(NodeId node) {
         Long since = deafSinceNanos.get(node);
         return since == null ? 0 : Math.max(1, world.nowNanos() - since);
@@ -155,15 +155,13 @@ public final class SimNetwork {
         return stalledUntilNanos.getOrDefault(new Link(from, to), 0L);
     }
 
-    /** Everything from one node to the other waits for so long. */
+    /** Delays all messages from one node to the other by this long. */
     public void stall(NodeId from, NodeId to, long nanos) {
         world.trace("net: stall %s -> %s for %d us", from, to, nanos / SimWorld.MICRO);
         stalledUntilNanos.put(new Link(from, to), world.nowNanos() + nanos);
     }
 
-    /**
-     * Packets from one node to the other pass no more. Streams between them break after a while.
-     */
+    /** Drops packets from one node to the other. Streams between them break after a timeout. */
     public void cut(NodeId from, NodeId to) {
         if (!cuts.add(new Link(from, to))) {
             return;
@@ -176,7 +174,10 @@ public final class SimNetwork {
         }
     }
 
-    /** A sender finds out by a timeout: with either direction cut, nothing is acknowledged. */
+    /**
+     * The sender detects a partition by a timeout: with either direction cut, nothing is
+     * acknowledged.
+     */
     void breakIfStillCut(SimStream stream) {
         world.after(
                 random.skewed(200 * SimWorld.MILLI, 10 * SimWorld.SECOND),
@@ -211,7 +212,7 @@ public final class SimNetwork {
         return byFrom != 0 ? byFrom : one.to.compareTo(other.to);
     }
 
-    /** Breaks what stands between two nodes, in both directions and lanes by chance. */
+    /** Breaks a random subset of the streams between two nodes. */
     public void breakStreams(NodeId one, NodeId other) {
         for (SimStream stream : new ArrayList<>(streams)) {
             if (stream.isBetween(one, other) && random.chance(0.7)) {
@@ -232,7 +233,7 @@ public final class SimNetwork {
         stream.breakNow();
     }
 
-    /** The process is gone: its peers' streams to it break; what it had sent may still arrive. */
+    /** Breaks a dead process's streams; messages that it had sent may still arrive. */
     public void processDied(SimProcess process) {
         for (SimStream stream : new ArrayList<>(streams)) {
             if (stream.fromProcess() == process || stream.toProcess() == process) {
@@ -241,7 +242,7 @@ public final class SimNetwork {
         }
     }
 
-    /** The number of lanes; streams are one per lane. */
+    /** All lanes; each has its own stream. */
     static Lane[] lanes() {
         return Lane.values();
     }

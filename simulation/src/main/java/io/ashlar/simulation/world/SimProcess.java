@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * One process of a node: whatever it has scheduled is held while it is paused, and forgotten when
- * it is killed. Its clock drifts at a constant rate within the world's bound.
+ * One simulated process. Its events are deferred while it is paused, and dropped when it is killed.
+ * Its clock drifts at a constant rate within the world's bound.
  */
 public final class SimProcess {
     private final SimWorld world;
@@ -47,7 +47,7 @@ public final class SimProcess {
         return world;
     }
 
-    /** The randomness that the process's code gets. */
+    /** The random source for the process's production code. */
     public SimRandom random() {
         return random;
     }
@@ -65,17 +65,17 @@ public final class SimProcess {
         return alive && !paused;
     }
 
-    /** Runs on while the process is paused, as lease clocks do through suspend. */
+    /** The process's clock. It advances during a pause, as lease clocks do during a suspend. */
     public Clock clock() {
         return () -> clockOffsetNanos + (long) (world.nowNanos() * clockRate);
     }
 
-    /** What the process's own clock calls a delay, in true nanoseconds. */
+    /** Converts a delay on the process's clock to true time. */
     long trueDelay(long delayNanos) {
         return (long) (delayNanos / clockRate);
     }
 
-    /** Schedules something that this process does, after a delay in true time. */
+    /** Schedules an action of this process after a delay in true time. */
     public SimWorld.Event after(long delayNanos, Runnable action) {
         return world.schedule(delayNanos, this, action);
     }
@@ -84,7 +84,7 @@ public final class SimProcess {
         return new SimShard(this, name);
     }
 
-    /** Whether an event that is due may happen now; one of a paused process is kept for later. */
+    /** Whether a due event may run now; a paused process's events are deferred. */
     boolean mayRun(Runnable action) {
         if (!alive) {
             return false;
@@ -100,15 +100,12 @@ public final class SimProcess {
         paused = true;
     }
 
-    /**
-     * Stops in the middle of the next step. What the step has looked at is old by the time that
-     * what it does comes out.
-     */
+    /** Pauses in the middle of the next step, so that its effects are based on stale input. */
     public void pauseInStep() {
         pausesInStep = true;
     }
 
-    /** A step of it begins. */
+    /** Called before each task of this process. */
     void beginStep() {
         if (pausesInStep) {
             pausesInStep = false;
@@ -116,7 +113,7 @@ public final class SimProcess {
         }
     }
 
-    /** Something leaves the process; out of a step in which it stopped, when it goes on. */
+    /** Performs an external effect, or defers it if the process paused during this step. */
     public void emit(Runnable effect) {
         if (paused) {
             deferred.add(effect);
@@ -125,7 +122,7 @@ public final class SimProcess {
         }
     }
 
-    /** The interrupted step ends; what else was held happens in an order that the seed decides. */
+    /** Completes the interrupted step; other deferred events then run in a seeded order. */
     public void resume() {
         pausesInStep = false;
         if (!paused) {
@@ -142,7 +139,7 @@ public final class SimProcess {
         }
     }
 
-    /** Nothing of it happens any more. */
+    /** Drops all of its events, now and later. */
     public void kill() {
         alive = false;
         held.clear();

@@ -3,7 +3,7 @@ package io.ashlar.simulation.world;
 import io.ashlar.common.RandomSource;
 import java.util.List;
 
-/** Seeded choices of the simulation, in the words that it needs. */
+/** The simulation's seeded random source. */
 public final class SimRandom implements RandomSource {
     private final RandomSource source;
 
@@ -11,7 +11,7 @@ public final class SimRandom implements RandomSource {
         this.source = RandomSource.seeded(seed);
     }
 
-    /** Another source, so that one part's choices do not shift another's. */
+    /** An independent source, so that one component's draws do not shift another's. */
     public SimRandom split() {
         return new SimRandom(source.nextLong());
     }

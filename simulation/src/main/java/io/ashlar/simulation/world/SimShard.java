@@ -36,7 +36,7 @@ public final class SimShard implements Shard {
         scheduleTurn();
     }
 
-    /** Its thread is somewhere else for so long: what comes meanwhile waits. */
+    /** Blocks the shard for this long; tasks queue up meanwhile. */
     public void stall(long nanos) {
         busyUntilNanos = process.world().nowNanos() + nanos;
     }

@@ -6,10 +6,13 @@ import io.ashlar.replication.PeerTransport.Lane;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** One numbered stream from a process to another: in order, nothing twice, and its end unknown. */
+/**
+ * One numbered stream between two processes: ordered, without duplicates, and it can break at any
+ * point.
+ */
 final class SimStream {
     private static final class Envelope {
-        /** Null for the first one, which only says that the stream stands. */
+        /** Null for the first envelope, which only confirms the stream. */
         final @Nullable PeerMessage message;
 
         long arrivesAtNanos;
@@ -80,13 +83,16 @@ final class SimStream {
                 || (from().equals(other) && to().equals(one));
     }
 
-    /** The receiver takes nothing more of it, not even what has arrived and was not handed over. */
+    /** Discards all undelivered messages, including those that have arrived. */
     void close() {
         closed = true;
         inFlight.clear();
     }
 
-    /** Tells the receiver that the stream stands: answers to it may have been lost before. */
+    /**
+     * Notifies the receiver that the stream is established, since earlier replies may have been
+     * lost.
+     */
     void confirm() {
         post(null);
     }
@@ -107,7 +113,7 @@ final class SimStream {
         network.world().after(lastArrivalNanos - now, this::arrive);
     }
 
-    /** After a cut has healed, everything that is on its way starts again. */
+    /** Resends the messages in flight after a partition has healed. */
     void retransmit() {
         long now = network.world().nowNanos();
         for (Envelope envelope : inFlight) {
@@ -144,7 +150,10 @@ final class SimStream {
         }
     }
 
-    /** A prefix of what is on its way still arrives; the sender learns of the break later. */
+    /**
+     * Breaks the stream. A prefix of the messages in flight still arrives; the sender notices
+     * later.
+     */
     void breakNow() {
         broken = true;
         int surviving =

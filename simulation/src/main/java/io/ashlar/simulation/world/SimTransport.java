@@ -79,7 +79,7 @@ public final class SimTransport implements PeerTransport {
         return java.util.Objects.requireNonNull(attempts.get(lane));
     }
 
-    /** Begins to connect to the given nodes, and goes on for as long as the process lives. */
+    /** Connects to these nodes, and reconnects for the life of the process. */
     public void start(Iterable<NodeId> peers) {
         started = true;
         for (Lane lane : SimNetwork.lanes()) {
@@ -125,7 +125,8 @@ public final class SimTransport implements PeerTransport {
     }
 
     /**
-     * On the target's shard: the former stream's rest is dropped before the new one is answered.
+     * Runs on the target's shard, and discards the rest of the old stream before accepting the new
+     * one.
      */
     private void accept(SimStream stream) {
         SimTransport target = stream.receiver();
@@ -148,7 +149,7 @@ public final class SimTransport implements PeerTransport {
         NodeId peer = stream.to();
         boolean wanted = Long.valueOf(stream.number()).equals(attempts(lane).get(peer));
         if (!wanted || !network.passes(peer, self().node())) {
-            return; // the attempt's timeout tries again
+            return; // the attempt's timeout retries
         }
         attempts(lane).remove(peer);
         if (!stream.toProcess().isAlive()) {
@@ -167,7 +168,7 @@ public final class SimTransport implements PeerTransport {
         }
     }
 
-    /** The peer's stream to this process is new: what it answered by the former may be lost. */
+    /** Handles a new stream from a peer: its replies on the old one may have been lost. */
     void answersLost(Lane lane, ProcessId peer) {
         SimStream stream = outgoing(lane).get(peer.node());
         if (stream != null && stream.toProcess().id().equals(peer)) {
@@ -180,13 +181,13 @@ public final class SimTransport implements PeerTransport {
         }
     }
 
-    /** The number of the stream that stands to a node, or 0. */
+    /** The number of the established stream to a node, or 0. */
     long streamNumber(Lane lane, NodeId peer) {
         SimStream stream = outgoing(lane).get(peer);
         return stream == null ? 0 : stream.number();
     }
 
-    /** The sender's side has noticed that its stream broke. */
+    /** Called when the sender notices that its stream broke. */
     void broken(SimStream stream) {
         shard.execute(() -> {
             outgoing(stream.lane()).remove(stream.to(), stream);
@@ -217,7 +218,7 @@ public final class SimTransport implements PeerTransport {
 
     void handOver(Lane lane, ProcessId from, PeerMessage message) {
         if (network.world().isTracing()) {
-            // Identity hashes differ in length, so they go before the text is cut.
+            // Identity hashes vary in length, so remove them before truncating.
             String text = SimWorld.withoutIdentities(message.toString());
             network.world()
                     .trace(
@@ -250,8 +251,8 @@ public final class SimTransport implements PeerTransport {
     }
 
     /**
-     * Every n-th message must survive its codec, and each that may be too long; the decoded one is
-     * what travels on.
+     * Round-trips every n-th message, and every large one, through its codec; the decoded copy is
+     * delivered.
      */
     private PeerMessage checked(Lane lane, PeerMessage message) {
         if (++sentCount % network.settings().codecEvery() != 0 && !isLarge(message)) {

@@ -9,18 +9,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time and order of everything that happens: a queue of events, ordered by time and then by a
- * seeded tiebreak. One thread runs them one after the other; nothing in the simulation waits.
+ * The simulation's virtual clock and event queue, ordered by time and then by a seeded tiebreak.
+ * One thread runs all events; nothing blocks.
  */
 public final class SimWorld {
     public static final long MICRO = 1_000;
     public static final long MILLI = 1_000_000;
     public static final long SECOND = 1_000_000_000;
 
-    /** How an array prints: not the same in two runs. */
+    /** Matches an array's identity hash, which differs between runs. */
     private static final Pattern IDENTITY = Pattern.compile("\\[[IBJ]@[0-9a-f]+");
 
-    /** An event that was scheduled. */
     public static final class Event implements Comparable<Event> {
         private final long atNanos;
         private final long tiebreak;
@@ -42,7 +41,6 @@ public final class SimWorld {
             this.action = action;
         }
 
-        /** It will not happen, if it has not yet. */
         public void cancel() {
             cancelled = true;
         }
@@ -89,17 +87,19 @@ public final class SimWorld {
         return nowNanos;
     }
 
-    /** The world's own choices; a part that makes many takes a {@link SimRandom#split}. */
+    /**
+     * The root random source; a component that draws many values takes a {@link SimRandom#split}.
+     */
     public SimRandom random() {
         return random;
     }
 
-    /** Events that have happened. */
+    /** The number of events that have run. */
     public long stepCount() {
         return stepCount;
     }
 
-    /** Schedules what no process does itself: packets, platters, faults. */
+    /** Schedules an event that belongs to no process: a packet, disk I/O or a fault. */
     public Event after(long delayNanos, Runnable action) {
         return schedule(delayNanos, null, action);
     }
@@ -116,7 +116,7 @@ public final class SimWorld {
         return event;
     }
 
-    /** Lets the next event happen; false if there is none. */
+    /** Runs the next event; false if there is none. */
     public boolean step() {
         Event event = queue.poll();
         if (event == null) {
@@ -135,17 +135,17 @@ public final class SimWorld {
         return true;
     }
 
-    /** Some disk has no room from now on. */
+    /** Records that a disk has run out of space. */
     void spaceIsShort() {
         spaceWasShort = true;
     }
 
-    /** Whether some disk ever had no room; if none had, nobody may be told of a lack of space. */
+    /** Whether any disk has ever been full; otherwise an out-of-space error is a violation. */
     public boolean spaceWasShort() {
         return spaceWasShort;
     }
 
-    /** Runs until the condition holds or the time has passed; tells whether it holds. */
+    /** Runs until the condition holds or the time is up; returns whether it holds. */
     public boolean runUntil(BooleanSupplier condition, long budgetNanos) {
         long end = nowNanos + budgetNanos;
         while (!condition.getAsBoolean()) {
@@ -159,7 +159,6 @@ public final class SimWorld {
         return true;
     }
 
-    /** Runs for so long. */
     public void runFor(long budgetNanos) {
         runUntil(() -> false, budgetNanos);
     }
@@ -176,7 +175,7 @@ public final class SimWorld {
         return tracing;
     }
 
-    /** Notes what happens, for people and for the comparison of two runs. */
+    /** Adds a line to the trace, which is used for debugging and to compare two runs. */
     public void trace(String format, @Nullable Object... arguments) {
         if (tracing) {
             String text = String.format(Locale.ROOT, format, arguments);

@@ -465,7 +465,7 @@ public final class ImportHandlers {
                 503,
                 "no_owner",
                 "the volume's owner does not take writes",
-                "'ashlar status' tells what is down; try again");
+                "'ashlar status' shows what is down; try again");
     }
 
     /** Records that everything before an offset is written, for a resume. */

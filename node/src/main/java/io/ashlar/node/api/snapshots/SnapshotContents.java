@@ -421,7 +421,7 @@ public final class SnapshotContents {
                             500,
                             "lost",
                             "a part of the snapshot is lost: " + lost.reason(),
-                            "'ashlar scrub status' tells what is; restore it from a backup");
+                            "'ashlar scrub status' lists the blocks; restore it from a backup");
             default -> throw slow();
         };
     }
@@ -431,6 +431,6 @@ public final class SnapshotContents {
                 503,
                 "no_primary",
                 "a placement group does not answer",
-                "'ashlar status' tells which is unavailable, and why; try again");
+                "'ashlar status' shows which is unavailable, and why; try again");
     }
 }
