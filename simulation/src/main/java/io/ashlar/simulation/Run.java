@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,8 @@ public record Run(long seed, Program program, Scenario scenario, @Nullable Mutan
                     new VolumeProgram(
                             new ReplicationProgram(groups, settings),
                             fences,
-                            mutant == null ? SessionRules.ALL : mutant.sessions());
+                            mutant == null ? SessionRules.ALL : mutant.sessions(),
+                            mutant == null ? UnaryOperator.identity() : mutant.frontEnd());
         };
     }
 

@@ -29,6 +29,7 @@ import io.ashlar.volume.owner.FenceRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The production groups and volumes, assembled as in the daemon; simulated hosts connect to them.
@@ -43,9 +44,22 @@ public final class VolumeProgram implements NodeProgram {
 
     private final FenceRules rules;
     private final SessionRules sessionRules;
+    private final UnaryOperator<VolumeService> frontEnd;
 
     public VolumeProgram(
             ReplicationProgram replication, FenceRules rules, SessionRules sessionRules) {
+        this(replication, rules, sessionRules, UnaryOperator.identity());
+    }
+
+    /**
+     * @param frontEnd decorates the service that hosts use, for a mutant
+     */
+    VolumeProgram(
+            ReplicationProgram replication,
+            FenceRules rules,
+            SessionRules sessionRules,
+            UnaryOperator<VolumeService> frontEnd) {
+        this.frontEnd = frontEnd;
         this.replication = replication;
         this.rules = rules;
         this.sessionRules = sessionRules;
@@ -76,10 +90,11 @@ public final class VolumeProgram implements NodeProgram {
                         () -> 100, // no simulated host queries free space
                         VolumeSettings.defaults(),
                         rules);
+        VolumeService service = frontEnd.apply(volumes.service());
         TargetContext target =
                 new TargetContext(
                         "iqn.2026-11.io.ashlar:simulation",
-                        volumes.service(),
+                        service,
                         SESSION_LIMITS,
                         LOGIN_LIMITS,
                         new SessionRegistry(),
@@ -101,7 +116,7 @@ public final class VolumeProgram implements NodeProgram {
 
             @Override
             public Optional<VolumeService> volumes() {
-                return Optional.of(volumes.service());
+                return Optional.of(service);
             }
 
             @Override

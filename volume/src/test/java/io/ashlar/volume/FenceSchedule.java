@@ -148,9 +148,7 @@ final class FenceSchedule {
                                     (long) op.block * FakeLog.CHUNK_BYTES,
                                     Payload.of(data.array()),
                                     false);
-                    long stamp = connection.stamp();
-                    long command = connection.submit(write, stamp, result -> onResult(op, result));
-                    commandOf.put(op.value, command);
+                    submit(op, write);
                 }
                 case Bytes.Abort(Op op, Object token) -> {
                     Long command = commandOf.get(op.value);
@@ -165,6 +163,23 @@ final class FenceSchedule {
             if (!queue.isEmpty()) {
                 scheduleRead();
             }
+        }
+
+        void submit(Op op, IoRequest write) {
+            long command =
+                    connection.submit(
+                            write,
+                            connection.stamp(),
+                            result -> {
+                                if (retriesForHosts
+                                        && !isClosedByTarget
+                                        && result.equals(new IoResult.Failed(IoError.FENCED))) {
+                                    submit(op, write);
+                                } else {
+                                    onResult(op, result);
+                                }
+                            });
+            commandOf.put(op.value, command);
         }
 
         void onResult(Op op, IoResult result) {
@@ -366,6 +381,7 @@ final class FenceSchedule {
     private final FakeWorld world;
     private final Kind kind;
     private final boolean isCalm;
+    private boolean retriesForHosts;
     private final double stallChance;
     private final VolumeId volume;
     private final Host[] hosts;
@@ -378,6 +394,12 @@ final class FenceSchedule {
     int busies;
     int aborts;
     int moved;
+
+    /** Makes the front end resubmit fenced commands by itself, which the protocol forbids. */
+    FenceSchedule retryingForHosts() {
+        retriesForHosts = true;
+        return this;
+    }
 
     FenceSchedule(long seed, Kind kind, FenceRules rules) {
         this.kind = kind;

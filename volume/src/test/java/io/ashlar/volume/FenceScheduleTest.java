@@ -1,6 +1,7 @@
 package io.ashlar.volume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ashlar.volume.FenceSchedule.Kind;
@@ -76,7 +77,6 @@ class FenceScheduleTest {
                 Arguments.of(Rule.DRAIN, Kind.NVME, 1L),
                 Arguments.of(Rule.ABORT_MARK, Kind.NVME, 11L),
                 Arguments.of(Rule.ABORT_WAITS, Kind.NVME, 1L),
-                Arguments.of(Rule.NO_RESUBMIT, Kind.NVME, 1L),
                 Arguments.of(Rule.HAND_OVER_ORDER, Kind.NVME, 30L),
                 Arguments.of(Rule.HAND_OVER_AGE, Kind.NVME, 55L),
                 Arguments.of(Rule.FORWARD_STAMP, Kind.NVME, 419L));
@@ -97,6 +97,19 @@ class FenceScheduleTest {
             }
         }
         fail("%d seeds without %s are clean".formatted(MUTANT_SEEDS, rule));
+    }
+
+    @Test
+    void noticesAFrontEndThatRetriesForItsHosts() {
+        assertThatThrownBy(
+                        () -> {
+                            for (long seed = 1; seed <= MUTANT_SEEDS; seed++) {
+                                new FenceSchedule(seed, Kind.NVME, FenceRules.ALL)
+                                        .retryingForHosts()
+                                        .run();
+                            }
+                        })
+                .isInstanceOf(FenceSchedule.Violation.class);
     }
 
     /** A seed replays line by line, or it would be worth little. */

@@ -204,7 +204,7 @@ final class Connection {
                 area.skip();
             }
             case DataOutPdu data -> {
-                Task task = taskOf(data, area.length());
+                Task task = taskOf(data);
                 if (task == null) {
                     // data for an aborted or completed task may still arrive
                     area.skip();
@@ -217,17 +217,9 @@ final class Connection {
         return null;
     }
 
-    private @Nullable Task taskOf(DataOutPdu data, int bytes) {
-        if (target.rules().has(Rule.TASK_TAG)) {
-            Task task = session.task(data.initiatorTaskTag());
-            return task != null && task.connection() == this ? task : null;
-        }
-        for (Task task : session.allTasks()) {
-            if (task.isOpenFor(data, bytes)) {
-                return task;
-            }
-        }
-        return null;
+    private @Nullable Task taskOf(DataOutPdu data) {
+        Task task = session.task(data.initiatorTaskTag());
+        return task != null && task.connection() == this ? task : null;
     }
 
     private boolean accepts(ScsiCommandPdu command) {
@@ -245,7 +237,7 @@ final class Connection {
         switch (pdu) {
             case ScsiCommandPdu command -> onCommand(command, area, begun);
             case DataOutPdu data -> {
-                Task task = taskOf(data, area.length());
+                Task task = taskOf(data);
                 if (!intact) {
                     reject(RejectPdu.DATA_DIGEST_ERROR);
                 }

@@ -241,13 +241,6 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** Whether data at that offset would fit this task, regardless of its tag. */
-    boolean isOpenFor(DataOutPdu pdu, int bytes) {
-        return (unsolicited || !transfers.isEmpty())
-                && pdu.bufferOffset() == arrived
-                && arrived + bytes <= buffer.length;
-    }
-
     private @Nullable Sense fault(DataOutPdu pdu, int bytes) {
         boolean solicited = pdu.targetTransferTag() != Bhs.RESERVED_TAG;
         Transfer transfer = transfers.peek();

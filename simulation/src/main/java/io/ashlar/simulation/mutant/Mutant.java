@@ -7,23 +7,26 @@ import io.ashlar.simulation.Options;
 import io.ashlar.simulation.Program;
 import io.ashlar.simulation.Run;
 import io.ashlar.simulation.Scenario;
+import io.ashlar.volume.VolumeService;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
- * One deliberate fault, and within how many seeds it must be caught by an invariant or by the
- * linearizability check; that the cluster does not recover is not enough.
+ * One deliberate fault, which an invariant or the linearizability check must catch. A cluster that
+ * merely fails to recover does not count.
  *
  * @param name names it, on the command line too
  * @param breaks what it breaks, for the table
- * @param program the nodes' software @param scenario the conditions that its rule exists for
+ * @param program the nodes' software
+ * @param scenario the conditions that its rule exists for
  * @param groups the rules of the placement groups that are kept
  * @param fences the rules of the volumes that are kept
  * @param sessions the rules of iSCSI sessions that are kept
  * @param healing the rules of the control loop that are kept
  * @param flaw a fault in the models of disk, network or control log
- * @param seedsMax within so many seeds it is caught
+ * @param frontEnd a faulty decorator of the volume service
+ * @param seedsMax the number of seeds within which it must be caught
  */
 public record Mutant(
         String name,
@@ -35,6 +38,7 @@ public record Mutant(
         SessionRules sessions,
         HealingRules healing,
         UnaryOperator<Options> flaw,
+        UnaryOperator<VolumeService> frontEnd,
         int seedsMax) {
     /** Where the seeds of all mutants begin. */
     public static final long FIRST_SEED = 5_000;
@@ -51,6 +55,7 @@ public record Mutant(
                 SessionRules.ALL,
                 HealingRules.ALL,
                 UnaryOperator.identity(),
+                UnaryOperator.identity(),
                 seedsMax);
     }
 
@@ -65,6 +70,7 @@ public record Mutant(
                 FenceRules.without(rule),
                 SessionRules.ALL,
                 HealingRules.ALL,
+                UnaryOperator.identity(),
                 UnaryOperator.identity(),
                 seedsMax);
     }
@@ -81,6 +87,7 @@ public record Mutant(
                 SessionRules.without(rule),
                 HealingRules.ALL,
                 UnaryOperator.identity(),
+                UnaryOperator.identity(),
                 seedsMax);
     }
 
@@ -95,6 +102,7 @@ public record Mutant(
                 FenceRules.ALL,
                 SessionRules.ALL,
                 HealingRules.without(rule),
+                UnaryOperator.identity(),
                 UnaryOperator.identity(),
                 seedsMax);
     }
@@ -116,13 +124,36 @@ public record Mutant(
                 SessionRules.ALL,
                 HealingRules.ALL,
                 flaw,
+                UnaryOperator.identity(),
+                seedsMax);
+    }
+
+    /** A front end misuses the volume service. */
+    static Mutant ofFrontEnd(
+            String name,
+            String breaks,
+            UnaryOperator<VolumeService> frontEnd,
+            Scenario scenario,
+            int seedsMax) {
+        return new Mutant(
+                name,
+                breaks,
+                Program.VOLUMES,
+                scenario,
+                PgRules.ALL,
+                FenceRules.ALL,
+                SessionRules.ALL,
+                HealingRules.ALL,
+                UnaryOperator.identity(),
+                frontEnd,
                 seedsMax);
     }
 
     /** A copy that runs another program. */
     Mutant in(Program other) {
         return new Mutant(
-                name, breaks, other, scenario, groups, fences, sessions, healing, flaw, seedsMax);
+                name, breaks, other, scenario, groups, fences, sessions, healing, flaw, frontEnd,
+                seedsMax);
     }
 
     /** A copy with an additional fault in the models. */
@@ -137,6 +168,7 @@ public record Mutant(
                 sessions,
                 healing,
                 options -> other.apply(flaw.apply(options)),
+                frontEnd,
                 seedsMax);
     }
 

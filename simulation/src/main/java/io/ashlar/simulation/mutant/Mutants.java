@@ -434,9 +434,10 @@ public final class Mutants {
                             "an abort is answered while what it covers is undecided",
                             Scenario.IMPATIENT_ISCSI,
                             100),
-                    Mutant.of(
-                            FenceRules.Rule.NO_RESUBMIT,
+                    Mutant.ofFrontEnd(
+                            "no_resubmit",
                             "a refused command is retried on the host's behalf",
+                            RetryingFrontEnd::of,
                             Scenario.IMPATIENT_HOSTS,
                             100));
 
@@ -699,6 +700,7 @@ public final class Mutants {
                             FenceRules.ALL,
                             SessionRules.ALL,
                             HealingRules.ALL,
+                            UnaryOperator.identity(),
                             UnaryOperator.identity(),
                             50));
 

@@ -1,7 +1,9 @@
 package io.ashlar.simulation.workload;
 
 import io.ashlar.common.Payload;
+import io.ashlar.iscsi.SessionRules;
 import io.ashlar.iscsi.pdu.PduEncoder;
+import io.ashlar.iscsi.pdu.R2tPdu;
 import io.ashlar.iscsi.pdu.TargetPdu;
 import io.ashlar.iscsi.session.ConnectionMachine;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
@@ -15,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A node's end of a simulated iSCSI connection: the production state machine, with a receive queue
@@ -39,6 +42,7 @@ final class TargetEnd implements Effects {
     private final PduEncoder encoder = new PduEncoder();
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
     private final ConnectionMachine machine;
+    private final Optional<DataOutMisrouter> misrouter;
     private int unsentBytes;
     private long readAtNanos;
     private boolean closed;
@@ -60,6 +64,10 @@ final class TargetEnd implements Effects {
         this.toHost = toHost;
         this.host = host;
         this.machine = new ConnectionMachine(target, peer, shard, this);
+        this.misrouter =
+                target.rules().has(SessionRules.Rule.TASK_TAG)
+                        ? Optional.empty()
+                        : Optional.of(new DataOutMisrouter());
         scheduleTick();
     }
 
@@ -77,6 +85,7 @@ final class TargetEnd implements Effects {
     // ---- from the wire
 
     void arrive(byte[] bytes) {
+        misrouter.ifPresent(mutant -> mutant.retag(bytes));
         received.add(Unpooled.wrappedBuffer(bytes));
         readSoon();
     }
@@ -137,6 +146,9 @@ final class TargetEnd implements Effects {
     public void send(TargetPdu pdu, Payload data) {
         if (closed) {
             return;
+        }
+        if (pdu instanceof R2tPdu r2t) {
+            misrouter.ifPresent(mutant -> mutant.onR2t(r2t));
         }
         ByteBuf out = Unpooled.buffer(PduEncoder.bytesMax(data.length()));
         encoder.encode(pdu, data, out);

@@ -316,13 +316,9 @@ final class Commands {
         }
     }
 
+    /** Fails the command; only its host may retry it (docs/protocol.md, "No retries for hosts"). */
     private void onRefused(SentPart part, long accessEpoch) {
         PendingCommand command = part.command;
-        if (!context.rules().has(Rule.NO_RESUBMIT)) {
-            command.connection.proven = RoundTrip.startingNow(context);
-            send(command, part.index, part.action, context.tickets().arrivals());
-            return;
-        }
         command.neededEpoch = Math.max(command.neededEpoch, accessEpoch);
         fail(command, IoError.FENCED);
         sendMore(command);

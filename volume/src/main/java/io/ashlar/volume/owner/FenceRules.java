@@ -46,8 +46,6 @@ public record FenceRules(Set<Rule> off) {
         ABORT_MARK,
         /** An abort completes only when the parts that it covers have ("Aborts"). */
         ABORT_WAITS,
-        /** A rejected command is returned to the host ("No retries for hosts"). */
-        NO_RESUBMIT,
         /** An owner confirms an abort only if it was still the owner afterwards. */
         PROOF,
         /** A login completes only when the association that it replaces is fenced ("Sessions"). */
