@@ -1,6 +1,6 @@
 package io.ashlar.benchmarks;
 
-import io.ashlar.benchmarks.TurningDiskModel.Load;
+import io.ashlar.benchmarks.HddModel.Load;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.QueuePolicy;
@@ -91,8 +91,7 @@ final class QueueBenchmark implements Runnable {
             long[][] policies = {{0, 0}, {100, 20}, {100, 200}};
             for (long[] held : policies) {
                 String policy = held[1] == 0 ? "none" : held[0] + "/" + held[1];
-                var took =
-                        TurningDiskModel.run(mix, held[0] * MILLI, held[1] * MILLI, MODEL_SECONDS);
+                var took = HddModel.run(mix, held[0] * MILLI, held[1] * MILLI, MODEL_SECONDS);
                 for (Load load : mix) {
                     row(
                             load.depth() + (load.isWrite() ? " writes" : " reads"),

@@ -24,24 +24,25 @@ public final class Isolation {
      * Whether a node is isolated.
      *
      * @param voters as far as known; with none, no node is isolated
-     * @param hears whether a node has responded to this one recently
+     * @param isReachable whether a node has responded to this one recently
      */
     public static boolean isIsolated(
-            Collection<NodeId> voters, NodeId self, Predicate<NodeId> hears) {
-        long heard = voters.stream().filter(node -> node.equals(self) || hears.test(node)).count();
+            Collection<NodeId> voters, NodeId self, Predicate<NodeId> isReachable) {
+        long heard =
+                voters.stream().filter(node -> node.equals(self) || isReachable.test(node)).count();
         return 2 * heard <= voters.size() && !voters.isEmpty();
     }
 
     /** As above, judging each node by its registered process. */
     public static boolean isIsolated(
-            MetadataClient metadata, NodeId self, Predicate<ProcessId> hears) {
+            MetadataClient metadata, NodeId self, Predicate<ProcessId> isReachable) {
         ControlState state = metadata.state();
         return isIsolated(
                 metadata.voters(),
                 self,
                 node -> {
                     NodeRecord record = state.nodes().get(node);
-                    return record != null && hears.test(record.process());
+                    return record != null && isReachable.test(record.process());
                 });
     }
 }

@@ -175,7 +175,7 @@ final class Convergence {
         cluster.photographer()
                 .ifPresent(operator -> {
                     boolean[] done = new boolean[1];
-                    operator.lookAtAll(() -> done[0] = true);
+                    operator.verifyAll(() -> done[0] = true);
                     if (!cluster.world().runUntil(() -> done[0], budgetNanos)) {
                         throw new Violation("liveness", "snapshots stay unread: " + describe());
                     }

@@ -325,8 +325,7 @@ final class Invariants implements SimDisk.Observer {
             SimDisk disk, PgId pg, VolumeRecord volume, Region region, boolean stable) {
         BlockRange range = blocks(volume.chunk(region.chunk()), region);
         List<LayerSpan> layers = volume.layers().layers(volume.id());
-        Blocks blocks =
-                stable ? disk.onPlatter(pg, layers, range) : disk.inCache(pg, layers, range);
+        Blocks blocks = stable ? disk.onDisk(pg, layers, range) : disk.inCache(pg, layers, range);
         return region.value(blocks.data(), region.offset() - range.first() * Sizes.BLOCK_BYTES);
     }
 

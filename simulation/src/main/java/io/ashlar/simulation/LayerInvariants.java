@@ -60,8 +60,8 @@ final class LayerInvariants {
         if (disk == null || disk.hasFailed() || disk.isLost(pg, all, range)) {
             return;
         }
-        Blocks shown = disk.onPlatter(pg, all, range);
-        Blocks own = disk.onPlatter(pg, now.layers().layers(now.id()), range);
+        Blocks shown = disk.onDisk(pg, all, range);
+        Blocks own = disk.onDisk(pg, now.layers().layers(now.id()), range);
         if (shown.data().crc32c(0, Sizes.BLOCK_BYTES) != own.data().crc32c(0, Sizes.BLOCK_BYTES)) {
             throw new Violation(
                     "layers",

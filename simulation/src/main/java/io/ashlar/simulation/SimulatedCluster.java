@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedCluster
         implements FaultTarget,
                 SimulatedHost.Targets,
-                SnapshotWorkload.Studio,
+                SnapshotWorkload.Cluster,
                 CloneWorkload.Ground {
     private static final long GROWTH_NANOS = 150 * SimWorld.MILLI;
     private static final long LIMITS_NANOS = 3 * SimWorld.SECOND;
@@ -248,14 +248,14 @@ public final class SimulatedCluster
     }
 
     @Override
-    public SnapshotWorkload.@Nullable Camera camera() {
+    public SnapshotWorkload.@Nullable Access access() {
         SimNode.Life life = randomLife();
         return life == null
                 ? null
                 : life.program()
                         .snapshots()
                         .map(snapshots ->
-                                new SnapshotWorkload.Camera(
+                                new SnapshotWorkload.Access(
                                         snapshots,
                                         life.program().groups(),
                                         life.process().shard("photographer")))
@@ -353,7 +353,7 @@ public final class SimulatedCluster
     /** Switches the first volume to sync durability. */
     private void harden() {
         VolumeId volume = volumes.getFirst();
-        SnapshotWorkload.Camera camera = camera();
+        SnapshotWorkload.Access camera = access();
         VolumeRecord record = log.newest().volumes().get(volume);
         if (camera == null
                 || record == null

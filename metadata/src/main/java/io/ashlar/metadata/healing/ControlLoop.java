@@ -41,7 +41,7 @@ public final class ControlLoop {
     private final Clock clock;
     private final Shard shard;
     private final MetadataClient metadata;
-    private final Predicate<ProcessId> hears;
+    private final Predicate<ProcessId> isReachable;
     private final Supplier<Links> links;
     private final VolumeMover mover;
     private final NodeId self;
@@ -55,7 +55,7 @@ public final class ControlLoop {
     /**
      * @param self the node that it runs on
      * @param wallMillis milliseconds since 1970, for the timestamps of jobs
-     * @param hears whether a process has responded recently
+     * @param isReachable whether a process has responded recently
      * @param links the broken links between nodes
      * @param tick the planning interval
      * @param rules {@link HealingRules#ALL} in production
@@ -66,7 +66,7 @@ public final class ControlLoop {
             LongSupplier wallMillis,
             Shard shard,
             MetadataClient metadata,
-            Predicate<ProcessId> hears,
+            Predicate<ProcessId> isReachable,
             Supplier<Links> links,
             VolumeMover mover,
             Duration tick,
@@ -76,7 +76,7 @@ public final class ControlLoop {
         this.wallMillis = wallMillis;
         this.shard = shard;
         this.metadata = metadata;
-        this.hears = hears;
+        this.isReachable = isReachable;
         this.links = links;
         this.mover = mover;
         this.tick = tick;
@@ -108,7 +108,7 @@ public final class ControlLoop {
             controller.restart();
         }
         wasLeader = isLeader;
-        if (isLeader && pending == 0 && !Isolation.isIsolated(metadata, self, hears)) {
+        if (isLeader && pending == 0 && !Isolation.isIsolated(metadata, self, isReachable)) {
             plan();
         }
         shard.schedule(tick.toNanos(), this::tick);
@@ -145,7 +145,7 @@ public final class ControlLoop {
 
     /** A node that responds but does not replicate the log is treated as unresponsive. */
     private boolean isFit(ProcessId process) {
-        return hears.test(process) && metadata.isFollowing(process.node());
+        return isReachable.test(process) && metadata.isFollowing(process.node());
     }
 
     /** Purges a volume with an audit log entry, like an API request. */

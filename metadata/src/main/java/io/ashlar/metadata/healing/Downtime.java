@@ -27,15 +27,15 @@ public final class Downtime {
     /**
      * Updates the timers.
      *
-     * @param hears whether a process has responded recently
+     * @param isReachable whether a process has responded recently
      */
-    public Absent update(ControlState state, Predicate<ProcessId> hears, long nowNanos) {
+    public Absent update(ControlState state, Predicate<ProcessId> isReachable, long nowNanos) {
         long awayNanos = state.settings().away().toNanos();
         sinceNanos.keySet().retainAll(state.nodes().keySet());
         TreeSet<NodeId> silent = new TreeSet<>();
         TreeSet<NodeId> away = new TreeSet<>();
         for (NodeRecord node : state.nodes().values()) {
-            if (hears.test(node.process())) {
+            if (isReachable.test(node.process())) {
                 sinceNanos.remove(node.id());
                 continue;
             }

@@ -85,18 +85,18 @@ public final class PlacementController {
     /**
      * Plans one step.
      *
-     * @param hears whether a process has responded recently
+     * @param isReachable whether a process has responded recently
      * @param known the broken links between nodes
      * @param stamp for changes of jobs
      */
     public Plan step(
             ControlState state,
-            Predicate<ProcessId> hears,
+            Predicate<ProcessId> isReachable,
             Links known,
             long nowNanos,
             JobStamp stamp) {
         Links links = rules.has(Rule.LINKED_LEADS) ? known : Links.INTACT;
-        Situation situation = situation(state, hears, nowNanos);
+        Situation situation = situation(state, isReachable, nowNanos);
         Moves moves = new Moves(situation);
         for (Pool pool : state.pools().values()) {
             Planner.retarget(state, pool, situation.leaving(), situation.silent(), links)
@@ -111,8 +111,9 @@ public final class PlacementController {
         return new Plan(moves.taken, volumes(situation, links), commands);
     }
 
-    private Situation situation(ControlState state, Predicate<ProcessId> hears, long nowNanos) {
-        Downtime.Absent absent = silence.update(state, hears, nowNanos);
+    private Situation situation(
+            ControlState state, Predicate<ProcessId> isReachable, long nowNanos) {
+        Downtime.Absent absent = silence.update(state, isReachable, nowNanos);
         SortedSet<NodeId> back = returns.update(state, absent.silent(), nowNanos);
         return Situation.of(state, absent.silent(), absent.away(), back, rules);
     }

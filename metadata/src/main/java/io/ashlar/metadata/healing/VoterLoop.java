@@ -38,7 +38,7 @@ public final class VoterLoop {
     private final Shard shard;
     private final MetadataServer server;
     private final NodeId self;
-    private final Predicate<ProcessId> hears;
+    private final Predicate<ProcessId> isReachable;
     private final Supplier<Links> links;
     private final Downtime silence = new Downtime();
     private final IsolatedLeader isolated;
@@ -49,7 +49,7 @@ public final class VoterLoop {
     private boolean isChangePending;
 
     /**
-     * @param hears whether a process has responded recently
+     * @param isReachable whether a process has responded recently
      * @param links the broken links between nodes
      */
     public VoterLoop(
@@ -57,13 +57,13 @@ public final class VoterLoop {
             Shard shard,
             MetadataServer server,
             NodeId self,
-            Predicate<ProcessId> hears,
+            Predicate<ProcessId> isReachable,
             Supplier<Links> links) {
         this.clock = clock;
         this.shard = shard;
         this.server = server;
         this.self = self;
-        this.hears = hears;
+        this.isReachable = isReachable;
         this.links = links;
         this.isolated = new IsolatedLeader(self);
         this.cutOff = new IsolatedLeader(self);
@@ -97,7 +97,7 @@ public final class VoterLoop {
         if (isChangePending) {
             return;
         }
-        boolean isDeaf = Isolation.isIsolated(server.client(), self, hears);
+        boolean isDeaf = Isolation.isIsolated(server.client(), self, isReachable);
         isolated.check(server.client().voters(), isLeader, isDeaf, clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
@@ -140,12 +140,13 @@ public final class VoterLoop {
                 silence.update(
                         state,
                         process ->
-                                hears.test(process) && server.client().isFollowing(process.node()),
+                                isReachable.test(process)
+                                        && server.client().isFollowing(process.node()),
                         clock.nanos());
         List<Voter> voters = server.status().voters();
         if (isChangePending
                 || voters.isEmpty()
-                || Isolation.isIsolated(server.client(), self, hears)) {
+                || Isolation.isIsolated(server.client(), self, isReachable)) {
             return;
         }
         switch (Votes.next(state, voters, self, absent)) {
@@ -181,7 +182,7 @@ public final class VoterLoop {
         EngineStatus status = server.status();
         TreeSet<NodeId> silent = new TreeSet<>();
         for (NodeRecord record : state.nodes().values()) {
-            if (!hears.test(record.process()) && !record.id().equals(self)) {
+            if (!isReachable.test(record.process()) && !record.id().equals(self)) {
                 silent.add(record.id());
             }
         }

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotWorkload {
     /** The workload's access to the cluster. */
-    public interface Studio {
+    public interface Cluster {
         ControlState newest();
 
         /** Any running process; null if there is none. */
-        @Nullable Camera camera();
+        @Nullable Access access();
 
         void delete(VolumeId volume, long layer);
 
@@ -41,17 +41,17 @@ public final class SnapshotWorkload {
     }
 
     /** A process through which snapshots are taken and read. */
-    public record Camera(VolumeSnapshots snapshots, BlockGroups groups, Shard shard) {}
+    public record Access(VolumeSnapshots snapshots, BlockGroups groups, Shard shard) {}
 
     /** A register in a snapshot. */
-    private static final class Shot {
+    private static final class FrozenRegister {
         final Region region;
         final ChunkId chunk;
         final Operation read;
         final long at;
         boolean isSeen;
 
-        Shot(Region region, ChunkId chunk, Operation read, long at) {
+        FrozenRegister(Region region, ChunkId chunk, Operation read, long at) {
             this.region = region;
             this.chunk = chunk;
             this.read = read;
@@ -68,12 +68,12 @@ public final class SnapshotWorkload {
     private final SimRandom random;
     private final History history;
     private final List<Region> regions;
-    private final Studio studio;
-    private final List<Shot> shots = new ArrayList<>();
+    private final Cluster studio;
+    private final List<FrozenRegister> frozen = new ArrayList<>();
     private int names;
     private boolean working = true;
 
-    public SnapshotWorkload(SimWorld world, History history, List<Region> regions, Studio studio) {
+    public SnapshotWorkload(SimWorld world, History history, List<Region> regions, Cluster studio) {
         this.world = world;
         this.random = world.random().split();
         this.history = history;
@@ -92,12 +92,12 @@ public final class SnapshotWorkload {
     private void work() {
         if (working) {
             int choice = random.nextInt(10);
-            if (choice < 5 && shots.size() < SNAPSHOTS_MAX * regions.size()) {
+            if (choice < 5 && frozen.size() < SNAPSHOTS_MAX * regions.size()) {
                 take();
-            } else if (choice < 8 && !shots.isEmpty()) {
-                look(random.pick(shots), () -> {});
-            } else if (!shots.isEmpty()) {
-                ChunkId chunk = random.pick(shots).chunk;
+            } else if (choice < 8 && !frozen.isEmpty()) {
+                verify(random.pick(frozen), () -> {});
+            } else if (!frozen.isEmpty()) {
+                ChunkId chunk = random.pick(frozen).chunk;
                 studio.delete(chunk.volume(), chunk.layer());
             }
         }
@@ -106,29 +106,29 @@ public final class SnapshotWorkload {
 
     /** Snapshots one volume, or all of them atomically. */
     private void take() {
-        Camera camera = studio.camera();
-        if (camera == null) {
+        Access access = studio.access();
+        if (access == null) {
             return;
         }
         List<VolumeId> volumes = regions.stream().map(Region::volume).distinct().toList();
         List<VolumeId> chosen = random.chance(0.5) ? volumes : List.of(random.pick(volumes));
         String name = "s" + ++names;
         world.trace("snapshot %s of %s is asked for", name, chosen);
-        camera.snapshots()
+        access.snapshots()
                 .change(
                         chosen,
                         held -> Command.TakeSnapshots.at(held, name, 0),
-                        camera.shard(),
+                        access.shard(),
                         outcome -> world.trace("snapshot %s: %s", name, outcome));
     }
 
     /** Called on each commit, before any node sees it. */
     public void onState(ControlState state) {
-        shots.removeIf(shot -> !isThere(state, shot.chunk));
+        frozen.removeIf(shot -> !isThere(state, shot.chunk));
         for (VolumeRecord volume : state.volumes().values()) {
             for (SnapshotRecord snapshot : volume.layers().snapshots().values()) {
                 boolean isKnown =
-                        shots.stream()
+                        frozen.stream()
                                 .anyMatch(shot ->
                                         shot.chunk.volume().equals(volume.id())
                                                 && shot.chunk.layer() == snapshot.layer());
@@ -148,8 +148,8 @@ public final class SnapshotWorkload {
         Pool pool = state.pools().get(volume.pool());
         for (Region region : regions) {
             if (pool != null && region.volume().equals(volume.id())) {
-                shots.add(
-                        new Shot(
+                frozen.add(
+                        new FrozenRegister(
                                 region,
                                 new ChunkId(volume.id(), snapshot.layer(), region.chunk()),
                                 history.beginRead(
@@ -160,13 +160,13 @@ public final class SnapshotWorkload {
     }
 
     /** Reads every register of every snapshot. */
-    public void lookAtAll(Runnable done) {
-        int[] left = {shots.size()};
-        if (shots.isEmpty()) {
+    public void verifyAll(Runnable done) {
+        int[] left = {frozen.size()};
+        if (frozen.isEmpty()) {
             done.run();
         }
-        for (Shot shot : List.copyOf(shots)) {
-            look(
+        for (FrozenRegister shot : List.copyOf(frozen)) {
+            verify(
                     shot,
                     () -> {
                         if (--left[0] == 0) {
@@ -176,9 +176,9 @@ public final class SnapshotWorkload {
         }
     }
 
-    private void look(Shot shot, Runnable done) {
-        Camera camera = studio.camera();
-        if (camera == null) {
+    private void verify(FrozenRegister shot, Runnable done) {
+        Access access = studio.access();
+        if (access == null) {
             return;
         }
         Region region = shot.region;
@@ -187,14 +187,14 @@ public final class SnapshotWorkload {
             done.run();
             return;
         }
-        camera.groups()
+        access.groups()
                 .submit(
                         new PgRequest.ReadSnapshot(
                                 pg, shot.chunk, region.offset(), region.length()),
-                        camera.shard(),
+                        access.shard(),
                         reply -> {
                             if (reply instanceof PgReply.Refused && !pg.equals(group(shot.chunk))) {
-                                look(shot, done); // the volume has moved meanwhile
+                                verify(shot, done); // the volume has moved meanwhile
                                 return;
                             }
                             see(shot, reply);
@@ -208,7 +208,7 @@ public final class SnapshotWorkload {
         return volume == null || pool == null ? null : volume.placementGroup(chunk.index(), pool);
     }
 
-    private void see(Shot shot, PgReply reply) {
+    private void see(FrozenRegister shot, PgReply reply) {
         switch (reply) {
             case PgReply.Done(var data, _) -> {
                 long value = shot.region.value(data, 0);
@@ -241,8 +241,8 @@ public final class SnapshotWorkload {
      */
     public void deleteAll() {
         studio.freeze("last");
-        while (!shots.isEmpty()) {
-            ChunkId chunk = shots.getFirst().chunk;
+        while (!frozen.isEmpty()) {
+            ChunkId chunk = frozen.getFirst().chunk;
             studio.delete(chunk.volume(), chunk.layer());
         }
     }

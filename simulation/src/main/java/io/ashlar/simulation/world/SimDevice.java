@@ -83,7 +83,7 @@ public final class SimDevice implements ChunkDevice {
             throw new DeviceException(failure);
         }
         withGap.remove(pg);
-        return disk.shown(pg).contents();
+        return disk.cached(pg).contents();
     }
 
     @Override
@@ -235,12 +235,12 @@ public final class SimDevice implements ChunkDevice {
             return new ReadResult.Failed(failure);
         }
         if (disk.has(SimDisk.Flaw.DOES_NOT_VERIFY)) {
-            return new ReadResult.Ok(disk.shown(pg).readUnverified(range));
+            return new ReadResult.Ok(disk.cached(pg).readUnverified(range));
         }
-        int damaged = disk.shown(pg).firstDamaged(range);
+        int damaged = disk.cached(pg).firstDamaged(range);
         return damaged >= 0
                 ? new ReadResult.Corrupt(range.chunk(), damaged, "checksum does not match")
-                : new ReadResult.Ok(disk.shown(pg).read(range));
+                : new ReadResult.Ok(disk.cached(pg).read(range));
     }
 
     @Override
@@ -254,19 +254,19 @@ public final class SimDevice implements ChunkDevice {
     }
 
     private ReadResult readLayersNow(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        for (BlockRange part : disk.shown(pg).find(layers, range)) {
+        for (BlockRange part : disk.cached(pg).find(layers, range)) {
             ReadResult result = readNow(pg, part);
             if (!(result instanceof ReadResult.Ok)) {
                 return result;
             }
         }
-        return new ReadResult.Ok(disk.shown(pg).readLayers(layers, range));
+        return new ReadResult.Ok(disk.cached(pg).readLayers(layers, range));
     }
 
     @Override
     public void layers(
             PgId pg, VolumeId volume, long index, Executor executor, Consumer<ChunkLayers> done) {
-        fetchUnlessFailed(() -> disk.shown(pg).layers(volume, index), executor, done);
+        fetchUnlessFailed(() -> disk.cached(pg).layers(volume, index), executor, done);
     }
 
     @Override
@@ -279,20 +279,20 @@ public final class SimDevice implements ChunkDevice {
         fetchUnlessFailed(
                 () ->
                         after.isPresent()
-                                ? disk.shown(pg).chunksAfter(after.get(), max)
-                                : disk.shown(pg).firstChunks(max),
+                                ? disk.cached(pg).chunksAfter(after.get(), max)
+                                : disk.cached(pg).firstChunks(max),
                 executor,
                 done);
     }
 
     @Override
     public void digest(PgId pg, ChunkId chunk, Executor executor, Consumer<Long> done) {
-        fetchUnlessFailed(() -> disk.shown(pg).digest(chunk, true), executor, done);
+        fetchUnlessFailed(() -> disk.cached(pg).digest(chunk, true), executor, done);
     }
 
     @Override
     public void inspect(PgId pg, BlockRange range, Executor executor, Consumer<Inspection> done) {
-        fetchUnlessFailed(() -> disk.shown(pg).inspect(range), executor, done);
+        fetchUnlessFailed(() -> disk.cached(pg).inspect(range), executor, done);
     }
 
     @Override
@@ -302,7 +302,7 @@ public final class SimDevice implements ChunkDevice {
         fetchUnlessFailed(
                 () -> {
                     TreeMap<Integer, Long> blocks = new TreeMap<>();
-                    asked.forEach(pool -> blocks.put(pool, disk.shownBlockCount(pool)));
+                    asked.forEach(pool -> blocks.put(pool, disk.cachedBlockCount(pool)));
                     return blocks;
                 },
                 executor,
@@ -311,7 +311,7 @@ public final class SimDevice implements ChunkDevice {
 
     @Override
     public Space space() {
-        long used = disk.shownBlockCount() * Sizes.BLOCK_BYTES;
+        long used = disk.cachedBlockCount() * Sizes.BLOCK_BYTES;
         return new Space(
                 CAPACITY_BYTES,
                 CAPACITY_BYTES,

@@ -79,8 +79,8 @@ public final class SimDisk {
     private final NodeId node;
     private final DeviceId id;
     private final Observer observer;
-    private Map<PgId, GroupStore> shown = new TreeMap<>();
-    private final Map<PgId, GroupStore> platter = new TreeMap<>();
+    private Map<PgId, GroupStore> cached = new TreeMap<>();
+    private final Map<PgId, GroupStore> durable = new TreeMap<>();
     private final ArrayDeque<List<StoreOp>> unsynced = new ArrayDeque<>();
     private long hangsUntilNanos;
     private long readBytesPeak;
@@ -145,7 +145,7 @@ public final class SimDisk {
     /** Writes a batch to the page cache; it is not yet durable. */
     void apply(List<StoreOp> batch) {
         observer.applied(this, batch);
-        applyTo(shown, batch);
+        applyTo(cached, batch);
         unsynced.add(batch);
     }
 
@@ -158,7 +158,7 @@ public final class SimDisk {
     /** Makes all applied batches durable. */
     void sync() {
         for (List<StoreOp> batch = unsynced.poll(); batch != null; batch = unsynced.poll()) {
-            applyTo(platter, batch);
+            applyTo(durable, batch);
         }
     }
 
@@ -167,15 +167,15 @@ public final class SimDisk {
         int surviving = random.nextInt(unsynced.size() + 1);
         world.trace("disk %s: power cut, %d of %d unsynced", node, surviving, unsynced.size());
         for (int i = 0; i < surviving; i++) {
-            applyTo(platter, unsynced.removeFirst());
+            applyTo(durable, unsynced.removeFirst());
         }
         // The next batch may be torn. Its record's checksum detects that, so it is discarded.
         if (has(Flaw.TAKES_TORN_BATCHES) && !unsynced.isEmpty()) {
             applyTorn(unsynced.removeFirst());
         }
         unsynced.clear();
-        shown = new TreeMap<>();
-        platter.forEach((pg, store) -> shown.put(pg, store.copy()));
+        cached = new TreeMap<>();
+        durable.forEach((pg, store) -> cached.put(pg, store.copy()));
     }
 
     /** Persists the log entry with only a prefix of its blocks. */
@@ -183,7 +183,7 @@ public final class SimDisk {
         for (StoreOp op : batch) {
             if (op instanceof StoreOp.Append append) {
                 int whole = random.nextInt(append.entry().range().count());
-                platter.computeIfAbsent(op.pg(), _ -> new GroupStore()).applyTorn(append, whole);
+                durable.computeIfAbsent(op.pg(), _ -> new GroupStore()).applyTorn(append, whole);
             }
         }
     }
@@ -237,12 +237,12 @@ public final class SimDisk {
 
     /** Corrupts one random block, both in the page cache and on disk. */
     public void flipBits() {
-        if (!shown.isEmpty()) {
+        if (!cached.isEmpty()) {
             sync();
-            PgId pg = random.pick(List.copyOf(shown.keySet()));
+            PgId pg = random.pick(List.copyOf(cached.keySet()));
             long choice = random.nextLong();
-            String damaged = shown(pg).damage(new SimRandom(choice));
-            platter.computeIfAbsent(pg, _ -> new GroupStore()).damage(new SimRandom(choice));
+            String damaged = cached(pg).damage(new SimRandom(choice));
+            durable.computeIfAbsent(pg, _ -> new GroupStore()).damage(new SimRandom(choice));
             world.trace("disk %s: flips bits of %s %s", node, pg, damaged);
         }
     }
@@ -250,7 +250,7 @@ public final class SimDisk {
     /** The groups that have any data on this disk. */
     public Set<PgId> groups() {
         Set<PgId> groups = new TreeSet<>();
-        shown.forEach((pg, store) -> {
+        cached.forEach((pg, store) -> {
             if (!store.isEmpty()) {
                 groups.add(pg);
             }
@@ -258,64 +258,64 @@ public final class SimDisk {
         return groups;
     }
 
-    GroupStore shown(PgId pg) {
-        GroupStore store = shown.get(pg);
+    GroupStore cached(PgId pg) {
+        GroupStore store = cached.get(pg);
         return store == null ? new GroupStore() : store;
     }
 
-    long shownBlockCount() {
+    long cachedBlockCount() {
         long count = 0;
-        for (GroupStore store : shown.values()) {
+        for (GroupStore store : cached.values()) {
             count += store.blockCount();
         }
         return count;
     }
 
     /** The number of stored blocks of one pool. */
-    long shownBlockCount(int pool) {
+    long cachedBlockCount(int pool) {
         long count = 0;
         for (PgId pg : groups()) {
-            count += pg.pool() == pool ? shown(pg).blockCount() : 0;
+            count += pg.pool() == pool ? cached(pg).blockCount() : 0;
         }
         return count;
     }
 
     /** Reads through layers from the page cache, for invariant checks. */
     public Blocks inCache(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        return shown(pg).readLayers(layers, range);
+        return cached(pg).readLayers(layers, range);
     }
 
     /** Reads through layers from the durable data, for invariant checks. */
-    public Blocks onPlatter(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        GroupStore store = platter.get(pg);
+    public Blocks onDisk(PgId pg, List<LayerSpan> layers, BlockRange range) {
+        GroupStore store = durable.get(pg);
         return (store == null ? new GroupStore() : store).readLayers(layers, range);
     }
 
     /** Whether a block of the range is marked as lost, for invariant checks. */
     public boolean isLost(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        GroupStore store = platter.get(pg);
+        GroupStore store = durable.get(pg);
         return store != null && store.find(layers, range).stream().anyMatch(store::isLost);
     }
 
     /** Whether it stores a block that a newer layer of the same volume overrides. */
     public boolean hasShadowed(PgId pg) {
-        return shown(pg).hasShadowed();
+        return cached(pg).hasShadowed();
     }
 
     /** The sequence of the last entry of a group's log, 0 if it has none. */
     public long lastSequence(PgId pg) {
-        return shown(pg).lastSequence();
+        return cached(pg).lastSequence();
     }
 
     /** A group's corrupt blocks by chunk, for invariant checks. */
     public Map<ChunkId, Set<Integer>> damaged(PgId pg) {
-        return shown(pg).damaged();
+        return cached(pg).damaged();
     }
 
     /** The digest of the intact blocks of each chunk of a group, for invariant checks. */
     public Map<ChunkId, Long> digests(PgId pg) {
         Map<ChunkId, Long> digests = new TreeMap<>();
-        GroupStore store = shown(pg);
+        GroupStore store = cached(pg);
         for (ChunkId chunk : new ArrayList<>(store.firstChunks(Integer.MAX_VALUE))) {
             long digest = store.digest(chunk, false);
             if (digest != 0) {

@@ -92,7 +92,7 @@ final class SimDiskTest {
             List<LogEntry> log = again.load(PG).log();
             assertThat((long) log.size()).isGreaterThanOrEqualTo(durable[0]);
             assertThat(again.load(PG).committed()).isEqualTo(log.size());
-            assertThat(victim.onPlatter(PG, LAYERS, RANGE).data().byteAt(0))
+            assertThat(victim.onDisk(PG, LAYERS, RANGE).data().byteAt(0))
                     .isEqualTo((byte) log.size());
             lost |= log.size() < 30;
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * miss every cache, and a commit writes contiguous payloads and a journal record, then waits for
  * both.
  */
-final class TurningDiskModel {
+final class HddModel {
     private static final long TURN_NANOS = 8_333_333;
     private static final int TRACK_PAGES = 366; // 1.5 MB
     private static final int TRACKS = 700_000; // 1 TiB
@@ -77,15 +77,15 @@ final class TurningDiskModel {
     private long freePage = JOURNAL_PAGES;
     private int submitted;
 
-    private TurningDiskModel(RequestQueue<Item, Item> queue) {
+    private HddModel(RequestQueue<Item, Item> queue) {
         this.queue = queue;
     }
 
     /** Returns the latencies by workload; {@code writeHeldNanosMax} of 0 is the policy "none". */
     static Function<Load, Latencies> run(
             List<Load> loads, long readHeldNanosMax, long writeHeldNanosMax, int seconds) {
-        TurningDiskModel model =
-                new TurningDiskModel(
+        HddModel model =
+                new HddModel(
                         writeHeldNanosMax == 0
                                 ? RequestQueue.fifo()
                                 : RequestQueue.readsFirst(readHeldNanosMax, writeHeldNanosMax));
