@@ -20,6 +20,7 @@ import io.ashlar.simulation.world.SimWorld;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,25 +28,28 @@ import org.junit.jupiter.api.Test;
  * other one, which leads next, has not (docs/protocol.md, "Reconcile").
  */
 final class HalfTrimmedChunkTest {
-    private static final long SEED = 51;
+    /** Only some schedules elect the member that lacks the trim. */
+    private static final List<Long> SEEDS = LongStream.range(51, 71).boxed().toList();
+
     private static final int CHUNK_BYTES = 64 * 1024;
     private static final long LONG = 60 * SimWorld.SECOND;
 
     @Test
     void whoLeadsNextGoesOn() {
         // Protects a group from being led by nobody any more.
-        assertThat(isLed(PgRules.ALL)).isTrue();
+        assertThat(SEEDS).allMatch(seed -> isLed(seed, PgRules.ALL));
     }
 
     @Test
     void elseItWouldSendMoreThanAMessageHolds() {
         // Protects the test above: without the rule it fails.
-        assertThat(isLed(PgRules.without(PgRules.Rule.RECONCILE_PIECES))).isFalse();
+        PgRules mutant = PgRules.without(PgRules.Rule.RECONCILE_PIECES);
+        assertThat(SEEDS).anyMatch(seed -> !isLed(seed, mutant));
     }
 
-    private static boolean isLed(PgRules rules) {
+    private static boolean isLed(long seed, PgRules rules) {
         try {
-            run(rules);
+            run(seed, rules);
             return true;
         } catch (Check.InvariantViolation e) {
             assertThat(e).hasMessageContaining("too long");
@@ -53,12 +57,12 @@ final class HalfTrimmedChunkTest {
         }
     }
 
-    private static void run(PgRules rules) {
+    private static void run(long seed, PgRules rules) {
         SimulatedCluster cluster =
                 new SimulatedCluster(
-                        SEED,
-                        Options.random(SEED).on(3, 3, 1, 1).withPowerCut(false),
-                        new ReplicationProgram(rules, ReplicationProgram.settings(SEED)),
+                        seed,
+                        Options.random(seed).on(3, 3, 1, 1).withPowerCut(false),
+                        new ReplicationProgram(rules, ReplicationProgram.settings(seed)),
                         false);
         SimWorld world = cluster.world();
         world.runFor(SimWorld.SECOND);
