@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the voters of the control plane: as many nodes as the administrator has set, or else at
- * least {@link #WANTED} if there are so many; in different failure domains if possible; and none
- * that is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set, so
- * safety does not depend on this class.
+ * least {@link #WANTED} if that many exist; in different failure domains if possible; and none that
+ * is away, rebuilt or draining. Pure; the engine applies each change by compare-and-set, so safety
+ * does not depend on this class.
  *
  * <p>A step adds, removes or replaces one voter, and never leaves a configuration whose majority is
  * not running: Ratis could neither commit nor undo it.

@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Tells a mounted disk from a bare mount point. Reads both tables on every call; one that cannot be
- * read counts as empty.
+ * Detects a mount point whose disk is unmounted. Reads both tables on every call; one that cannot
+ * be read counts as empty.
  *
  * @param declared what should be mounted, in the format of fstab(5)
  * @param mounted what is mounted, in the same format

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /** The listening sockets and open connections of one front end. Thread-safe. */
 public final class FrontEndServer implements AutoCloseable {
-    /** The user event that tells a connection's handler to shut down gracefully. */
+    /** The user event that starts the graceful shutdown of a connection. */
     public static final Object SHUTDOWN = new Object();
 
     private static final Logger LOG = LoggerFactory.getLogger(FrontEndServer.class);
