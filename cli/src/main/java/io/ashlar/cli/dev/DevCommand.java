@@ -111,6 +111,15 @@ public final class DevCommand implements Runnable {
     private List<String> jvmOptions = new ArrayList<>();
 
     @Option(
+            names = "--event-loops",
+            paramLabel = "N",
+            scope = ScopeType.INHERIT,
+            description =
+                    "Event loops per node, 1 to 64, also at later starts; default: half of the"
+                            + " cores.")
+    private @Nullable Integer eventLoops;
+
+    @Option(
             names = "--devices",
             paramLabel = "N",
             description = "Devices per node, 1 to 8; default: ${DEFAULT-VALUE}.")
@@ -144,6 +153,7 @@ public final class DevCommand implements Runnable {
     @Override
     public void run() {
         checkOptions();
+        checkEventLoops();
         PrintWriter out = spec.commandLine().getOut();
         DevCluster cluster;
         try {
@@ -151,6 +161,7 @@ public final class DevCommand implements Runnable {
             if (transport != null) {
                 new DevTransport(directory).choose(transport);
             }
+            saveEventLoops();
             if (secure) {
                 cluster.secure();
             }
@@ -234,6 +245,18 @@ public final class DevCommand implements Runnable {
                             + address
                             + ": give one in 127.0.0.0/8, such as 127.0.1.1, or, in a network"
                             + " namespace, in 198.51.100.0/24 or 203.0.113.0/24");
+        }
+    }
+
+    private void checkEventLoops() {
+        if (eventLoops != null && (eventLoops < 1 || eventLoops > DevEventLoops.MAX)) {
+            throw usage("--event-loops " + eventLoops + ": give 1 to " + DevEventLoops.MAX);
+        }
+    }
+
+    private void saveEventLoops() throws IOException {
+        if (eventLoops != null) {
+            new DevEventLoops(directory).choose(eventLoops);
         }
     }
 
@@ -342,12 +365,14 @@ public final class DevCommand implements Runnable {
 
     @Command(name = "start-node", description = "Start a stopped node.")
     void startNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
+        checkEventLoops();
         DevCluster cluster = DevCluster.existing(directory);
         DevNode node = cluster.node(number);
         if (node.process().isPresent()) {
             throw CliException.failed("node " + number + " runs already");
         }
         try {
+            saveEventLoops();
             cluster.start(node, heap, jvmOptions);
         } catch (IOException e) {
             throw CliException.failed("node " + number + " cannot be started: " + e.getMessage());
@@ -360,10 +385,12 @@ public final class DevCommand implements Runnable {
             name = "add-node",
             description = "Add a non-voting node; it gets its share of the data and the load.")
     void addNode() {
+        checkEventLoops();
         int number;
         try {
             DevCluster cluster = DevCluster.withOneMore(directory);
             number = cluster.settings().total();
+            saveEventLoops();
             cluster.start(cluster.node(number), heap, jvmOptions);
             cluster.awaitUp(cluster.node(number), true, timeoutSeconds);
         } catch (IOException e) {

@@ -118,8 +118,10 @@ final class DevNode {
         Files.createDirectories(directory.resolve("tmp"));
         String security = new DevSecurity(directory.resolveSibling(""), settings).section();
         String transport = new DevTransport(directory.resolveSibling("")).section();
+        String loops = new DevEventLoops(directory.resolveSibling("")).section();
         Files.writeString(
-                directory.resolve("node.yaml"), configuration(bootstrap) + transport + security);
+                directory.resolve("node.yaml"),
+                configuration(bootstrap) + loops + transport + security);
     }
 
     /** Its current data directories, one per device. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.node.configuration.ConfigurationFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -52,6 +53,19 @@ class DevNodeTest {
         new DevTransport(directory).choose("tcp");
         node.prepare(true);
         assertThat(file).content().doesNotContain("transport", "encryptData");
+    }
+
+    @Test
+    void keepsTheChosenNumberOfEventLoops() throws Exception {
+        DevNode node = new DevNode(SETTINGS, directory, 2);
+        Path file = directory.resolve("node2/node.yaml");
+        node.prepare(true);
+        assertThat(file).content().doesNotContain("eventLoops");
+        for (int count : new int[] {4, 2}) {
+            new DevEventLoops(directory).choose(count);
+            node.prepare(true);
+            assertThat(ConfigurationFile.read(file).eventLoops()).isEqualTo(count);
+        }
     }
 
     /** Protects who has another NVMe target on the machine: iSCSI is still served. */

@@ -179,7 +179,8 @@ public final class ConfigurationFile {
                         ConfigurationFile::queuePolicy,
                         QueuePolicy.AUTO),
                 Security.Tls.read(top, path(file)),
-                UcxSettings.read(top));
+                UcxSettings.read(top),
+                EventLoopCount.read(top));
     }
 
     private static QueuePolicy queuePolicy(String text) {

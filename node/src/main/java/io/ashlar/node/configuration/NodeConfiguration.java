@@ -31,6 +31,7 @@ import java.util.UUID;
  * @param deviceQueue the I/O scheduling policy for the disks
  * @param security whether nodes and the API authenticate
  * @param ucx empty if the node uses TCP only
+ * @param eventLoops the number of threads that run the I/O path
  */
 public record NodeConfiguration(
         Path file,
@@ -48,7 +49,8 @@ public record NodeConfiguration(
         Limits limits,
         QueuePolicy deviceQueue,
         Security security,
-        Optional<UcxSettings> ucx) {
+        Optional<UcxSettings> ucx,
+        int eventLoops) {
     /**
      * A file in the metadata directory that stands for {@code bootstrap: true} until the cluster
      * exists. It is lost with that directory, so a voter that lost its log cannot bootstrap again.

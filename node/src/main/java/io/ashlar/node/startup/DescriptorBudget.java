@@ -68,7 +68,8 @@ record DescriptorBudget(
         return divide(
                 limit < 0 ? Long.MAX_VALUE : limit, // RLIM_INFINITY
                 system.getOpenFileDescriptorCount(),
-                Runtime.getRuntime().availableProcessors(),
+                Math.max(
+                        Runtime.getRuntime().availableProcessors(), 2 * configuration.eventLoops()),
                 configuration.dataDirectories().size(),
                 configuration.addresses().nvme().isPresent());
     }

@@ -121,7 +121,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeAssembly implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAssembly.class);
-    private static final int LOOPS_MAX = 16;
     private static final Duration CONTROL_TICK = Duration.ofSeconds(1);
     private static final long DEVICE_WATCH_NANOS = 100_000_000L;
 
@@ -218,10 +217,7 @@ public final class NodeAssembly implements AutoCloseable {
         health.add(() -> new LocalChecks(configuration.node()).backups(backups.problems()));
         security.ifPresent(part -> part.start(metadata));
 
-        // Half of the cores: the devices' threads need the other half.
-        int cores = Runtime.getRuntime().availableProcessors();
-        Shards loops =
-                opened("loops", Shards.create(Math.clamp(cores / 2, 1, LOOPS_MAX), "ashlar"));
+        Shards loops = opened("loops", Shards.create(configuration.eventLoops(), "ashlar"));
         Shards otherShards = opened("shards", Shards.create(2, "node"));
         EventLoopShard livenessShard = otherShards.get(0);
         Shard controlShard = otherShards.get(1);

@@ -83,6 +83,16 @@ class ConfigurationFileTest {
     }
 
     @Test
+    void eventLoopsDefaultToHalfOfTheCores() throws IOException {
+        assertThat(ConfigurationFile.read(write(GOOD + "eventLoops: 24\n")).eventLoops())
+                .isEqualTo(24);
+        assertThat(ConfigurationFile.read(write(GOOD)).eventLoops())
+                .isEqualTo(EventLoopCount.defaultFor(Runtime.getRuntime().availableProcessors()));
+        assertThat(Stream.of(1, 2, 9, 32, 128).map(EventLoopCount::defaultFor))
+                .containsExactly(1, 1, 4, 16, 16);
+    }
+
+    @Test
     void ucxIsUsedOnlyIfTheTransportNamesIt() throws IOException {
         String section = "ucx: {device: 'mlx5_0:1', sharedMemory: false}\n";
         String trusted = "transport: ucx\nsecurity: {directory: tls, encryptData: false}\n";
@@ -220,6 +230,8 @@ class ConfigurationFileTest {
                         "Queue: deadline",
                         "Queue: fast",
                         "deviceQueue: there is no 'fast'; write auto,"),
+                wrong("keyFile:", "eventLoops: 0\nkeyFile:", "eventLoops: "),
+                wrong("keyFile:", "eventLoops: 65\nkeyFile:", "eventLoops: "),
                 wrong("keyFile:", "transport: rdma\nkeyFile:", "transport: there is no 'rdma'"),
                 wrong("keyFile:", "ucx: {device: all}\nkeyFile:", "ucx.device: 'all' is not one"),
                 wrong("keyFile:", "ucx: {sharedMemory: false}\nkeyFile:", "ucx.device: is missing"),

@@ -69,7 +69,8 @@ class DeviceSetTest {
                         new NodeConfiguration.Limits(1L << 40, 16 << 20, 1 << 20, 1 << 20, 85),
                         QueuePolicy.AUTO,
                         new Security.Unset(),
-                        Optional.empty());
+                        Optional.empty(),
+                        1);
     }
 
     @AfterEach

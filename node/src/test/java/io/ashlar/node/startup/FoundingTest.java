@@ -48,7 +48,8 @@ class FoundingTest {
                 new NodeConfiguration.Limits(1L << 40, 1 << 28, 1 << 26, 1 << 26, 85),
                 QueuePolicy.AUTO,
                 new Security.Unset(),
-                Optional.empty());
+                Optional.empty(),
+                1);
     }
 
     private void start(int voters) {

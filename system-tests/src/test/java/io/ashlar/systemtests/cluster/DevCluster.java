@@ -29,6 +29,11 @@ import tools.jackson.databind.json.JsonMapper;
 public final class DevCluster implements AutoCloseable {
     public static final int NODES = 3;
 
+    /** Per node, whatever the machine: real servers have several of both. */
+    public static final int EVENT_LOOPS = Integer.getInteger("ashlar.eventLoops", 4);
+
+    public static final int DEVICES = Integer.getInteger("ashlar.devices", 2);
+
     private static final Duration START_TIMEOUT = Duration.ofMinutes(6);
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(1);
     private static final int ISCSI_PORT = 3260;
@@ -117,9 +122,23 @@ public final class DevCluster implements AutoCloseable {
                 new ArrayList<>(List.of("--detach", "--port-offset", Integer.toString(portOffset)));
         options.addAll(List.of("--address", site.address(1)));
         options.addAll(startOptions);
+        if (!options.contains("--devices")) {
+            options.addAll(List.of("--devices", Integer.toString(devices())));
+        }
+        if (!options.contains("--event-loops")) {
+            options.addAll(List.of("--event-loops", Integer.toString(EVENT_LOOPS)));
+        }
         dev(START_TIMEOUT, options.toArray(String[]::new));
         awaitHealthy();
         targetName = api(1).status().path("target").asString();
+    }
+
+    /** An existing cluster keeps its number of devices. */
+    private int devices() {
+        Path settings = directory.resolve("cluster.json");
+        return Files.exists(settings)
+                ? JsonMapper.builder().build().readTree(settings).path("devices").asInt()
+                : DEVICES;
     }
 
     /** Copies what its nodes have logged, for whoever looks for the reason of a failure. */
