@@ -118,6 +118,23 @@ tests:
               description: They are repaired from other replicas. The node's log names the disk, which may be failing.
       - {eval_time: 90m, alertname: AshlarDamagedBlocks}
 
+  - name: a disk that is slow again and again alerts
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_control_in_touch{job="ashlar", instance="a"}', values: 1x70}
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="DEVICE_SLOW", severity="warning", subject="device/x", muted="false"}'
+        values: _ 1 stale _x3 1 stale _x3 1 1 stale
+    alert_rule_test:
+      - {eval_time: 5m, alertname: AshlarSlowComponent}
+      - eval_time: 20m
+        alertname: AshlarSlowComponent
+        exp_alerts:
+          - exp_labels: {job: ashlar, code: DEVICE_SLOW, severity: warning, subject: device/x}
+            exp_annotations:
+              summary: 'ashlar: device/x was slow for 3 of the last 30 minutes'
+              description: It is far slower than its peers. Replicas on it may be out of sync.
+      - {eval_time: 60m, alertname: AshlarSlowComponent}
+
   - name: a volume is slow by its 99th percentile
     interval: 1m
     input_series:

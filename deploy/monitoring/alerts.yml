@@ -69,6 +69,14 @@ groups:
           summary: '{{ $labels.job }}: {{ $labels.instance }} found damaged blocks'
           description: They are repaired from other replicas. The node's log names the disk, which may be failing.
 
+      # One that is slow only under load comes and goes, and may never raise AshlarHealthWarning.
+      - alert: AshlarSlowComponent
+        expr: |
+          count_over_time(job:ashlar_health_condition:max{code=~"(NODE|LINK|DEVICE)_SLOW"}[30m:30s]) >= 6
+        annotations:
+          summary: '{{ $labels.job }}: {{ $labels.subject }} was slow for 3 of the last 30 minutes'
+          description: It is far slower than its peers. Replicas on it may be out of sync.
+
       - alert: AshlarSlowVolume
         expr: |
           histogram_quantile(0.99, sum by (job, volume, le) (

@@ -46,6 +46,12 @@ public interface ChunkDevice extends AutoCloseable {
      */
     void writeCached(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done);
 
+    /** Returns the sampler that every write passes through. */
+    WriteSampler sampler();
+
+    /** Queues a durable write that changes nothing, so that an idle device can be sampled. */
+    void probe();
+
     /** Returns the read queue's statistics. */
     default QueueActivity reads() {
         return QueueActivity.NONE;

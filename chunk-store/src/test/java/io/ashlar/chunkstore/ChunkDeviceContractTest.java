@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,6 +66,23 @@ class ChunkDeviceContractTest {
         Blocks found = device.readOk(range);
         assertThat(found.data()).isEqualTo(expected.data());
         assertThat(found.checksums()).isEqualTo(expected.checksums());
+    }
+
+    /** Protects the detection of slow devices: one write is timed, and a probe leaves no data. */
+    @Test
+    void aProbeIsSampledLikeAWriteAndChangesNothing() {
+        CompletableFuture<Boolean> probed = new CompletableFuture<>();
+        device.device.sampler().sampleNext(() -> () -> probed.complete(true));
+        device.device.probe();
+        assertThat(TestDevice.await(probed)).isTrue();
+        reopen();
+        assertThat(device.device.groups()).isEmpty();
+
+        AtomicInteger sampled = new AtomicInteger();
+        device.device.sampler().sampleNext(() -> sampled::incrementAndGet);
+        writeDurably(new StoreOp.Committed(TestDevice.PG, 1));
+        writeDurably(new StoreOp.Committed(TestDevice.PG, 2));
+        assertThat(sampled).hasValue(1);
     }
 
     /** Protects who asks why a device is slow from queues that tell of nothing, or count twice. */

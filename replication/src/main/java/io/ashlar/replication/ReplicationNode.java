@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -27,6 +28,8 @@ import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.group.shared.LearnShare;
 import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
+import io.ashlar.replication.latency.LatencyMonitor;
+import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
 import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
@@ -103,6 +106,7 @@ public final class ReplicationNode implements BlockGroups {
     private final GroupClients clients;
     private final Leases leases;
     private final LinkWatch links;
+    private final LatencyMonitor latencies;
     private final ReplicationCounters counters = new ReplicationCounters();
 
     /** Read by all threads; each shard adds its own groups and iterates over {@link #byShard}. */
@@ -161,6 +165,15 @@ public final class ReplicationNode implements BlockGroups {
         this.leases = new Leases(transport.self(), clock, settings, rules);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, settings);
+        this.latencies =
+                new LatencyMonitor(
+                        clock,
+                        transport,
+                        metadata,
+                        this.devices,
+                        this.shards,
+                        livenessShard,
+                        process -> !leases.isUnresponsive(process, settings.leaseNanos()));
         this.environment =
                 new GroupEnvironment(
                         transport.self(),
@@ -172,6 +185,7 @@ public final class ReplicationNode implements BlockGroups {
                         clients,
                         ciphers,
                         leases,
+                        latencies::slowness,
                         counters,
                         new HandOvers(settings.handOversMax()),
                         new ScrubBudget(scrub),
@@ -269,9 +283,14 @@ public final class ReplicationNode implements BlockGroups {
         return process.equals(environment.self()) || !leases.isUnresponsive(process, withinNanos);
     }
 
-    /** The broken links known to this node. */
+    /** The broken links, and the slow links and nodes, known to this node. */
     public Links links() {
-        return links.links();
+        return latencies.slowness().addTo(links.links());
+    }
+
+    /** The detector of slow components, which its caller starts. */
+    public LatencyMonitor latencies() {
+        return latencies;
     }
 
     /** Advances the graceful shutdown. The view shows how far other nodes have taken over. */
@@ -519,7 +538,7 @@ public final class ReplicationNode implements BlockGroups {
                         && !environment.handOvers().isAt(ShutdownStage.ANNOUNCED)
                         && isHealthy(memberPeers[number]);
         for (Slot slot : byShard.get(number).values()) {
-            if (!maySkipIdle || !slot.group.isIdle()) {
+            if ((!maySkipIdle || !slot.group.isIdle()) && !isKeptOut(slot)) {
                 slot.group.onTick();
             }
             if (count % STATUS_TICKS == 0) {
@@ -532,6 +551,19 @@ public final class ReplicationNode implements BlockGroups {
         }
         shards.get(number)
                 .schedule(environment.settings().tickNanos(), () -> onTick(number, count + 1));
+    }
+
+    /** Whether a local replica is too slow to join. Its ticks would only send join requests. */
+    private boolean isKeptOut(Slot slot) {
+        return slot.device.failure().isEmpty()
+                && isKeptOut(slot.group.id(), environment.self().node(), slot.device.id());
+    }
+
+    private boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
+        Slowness slowness = latencies.slowness();
+        return !slowness.isEmpty()
+                && slowness.excludes(
+                        environment.metadata().state(), pg, node, device, leases::isLeaving);
     }
 
     /** Whether no device has failed, and all other members have answered recent heartbeats. */
@@ -637,7 +669,10 @@ public final class ReplicationNode implements BlockGroups {
                                             .transport()
                                             .send(Lane.LIVENESS, from.node(), answer));
                 }
-                case LeaseMessage.HeartbeatReply answer -> leases.onAnswer(from, answer);
+                case LeaseMessage.HeartbeatReply answer -> {
+                    leases.onAnswer(from, answer);
+                    latencies.onHeartbeatReply(from, answer);
+                }
             }
         }
 
@@ -672,6 +707,10 @@ public final class ReplicationNode implements BlockGroups {
                     message instanceof PrepareByReference reference
                             ? resolve(reference)
                             : (GroupMessage) message;
+            if (groupMessage instanceof GroupMessage.Join join
+                    && isKeptOut(join.pg(), from.node(), join.device())) {
+                return;
+            }
             Slot slot = slots.get(groupMessage.pg());
             if (slot != null) {
                 slot.shard.execute(() -> slot.group.onMessage(from, groupMessage));

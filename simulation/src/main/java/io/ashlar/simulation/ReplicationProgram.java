@@ -24,6 +24,7 @@ import io.ashlar.simulation.world.SimTransport;
 import io.ashlar.simulation.world.SimWorld;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ public final class ReplicationProgram implements NodeProgram {
     private final PgRules rules;
     private final ReplicationSettings settings;
     private final @Nullable HealingRules healing;
+    private boolean measuresLatency;
 
     /** Without a control loop: targets change only by injected commands. */
     public ReplicationProgram(PgRules rules, ReplicationSettings settings) {
@@ -49,6 +51,12 @@ public final class ReplicationProgram implements NodeProgram {
         this.rules = rules;
         this.settings = settings;
         this.healing = healing;
+    }
+
+    /** Makes the nodes detect slow components. Call before the first node starts. */
+    public ReplicationProgram measuringLatency() {
+        measuresLatency = true;
+        return this;
     }
 
     /** A control loop for half of the seeds. */
@@ -139,6 +147,9 @@ public final class ReplicationProgram implements NodeProgram {
             @Override
             public void begin() {
                 node.start();
+                if (measuresLatency) {
+                    node.latencies().start(Map::of); // bandwidth is not simulated
+                }
                 if (healing != null) {
                     Shard shard = process.shard("control");
                     new ControlLoop(

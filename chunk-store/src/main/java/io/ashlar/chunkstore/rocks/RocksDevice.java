@@ -11,6 +11,7 @@ import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.chunkstore.WriteSampler;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.queue.RequestQueue;
@@ -39,6 +40,7 @@ import io.ashlar.chunkstore.rocks.io.IndexPrefetch;
 import io.ashlar.chunkstore.rocks.io.LayerReader;
 import io.ashlar.chunkstore.rocks.io.PendingRead;
 import io.ashlar.chunkstore.rocks.io.PendingWrite;
+import io.ashlar.chunkstore.rocks.io.ProbeWrite;
 import io.ashlar.chunkstore.rocks.io.ReadThreads;
 import io.ashlar.chunkstore.rocks.io.SyncThread;
 import io.ashlar.chunkstore.rocks.io.WriteAdmission;
@@ -122,6 +124,7 @@ public final class RocksDevice implements ChunkDevice {
     /** Groups of which a log entry was rejected, and which have not been reloaded since. */
     private final Set<PgId> withGap = ConcurrentHashMap.newKeySet();
 
+    private final WriteSampler sampler = new WriteSampler();
     private final DeviceQueue queue;
     private final DroppedGroups dropped;
     private final SpaceKeeper keeper;
@@ -494,12 +497,22 @@ public final class RocksDevice implements ChunkDevice {
 
     @Override
     public void write(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done) {
-        submit(PendingWrite.of(ops, false, executor, done));
+        submit(PendingWrite.of(ops, false, executor, sampler.wrap(done)));
     }
 
     @Override
     public void writeCached(List<StoreOp> ops, Executor executor, Consumer<WriteResult> done) {
-        submit(PendingWrite.of(ops, true, executor, done));
+        submit(PendingWrite.of(ops, true, executor, sampler.wrap(done)));
+    }
+
+    @Override
+    public WriteSampler sampler() {
+        return sampler;
+    }
+
+    @Override
+    public void probe() {
+        submit(PendingWrite.of(new ProbeWrite(), false, sampler.wrap(_ -> {})));
     }
 
     private void submit(PendingWrite write) {

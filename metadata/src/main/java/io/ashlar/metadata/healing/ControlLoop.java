@@ -143,9 +143,11 @@ public final class ControlLoop {
         }
     }
 
-    /** A node that responds but does not replicate the log is treated as unresponsive. */
+    /** A node that responds but is slow, or does not replicate the log, counts as down. */
     private boolean isFit(ProcessId process) {
-        return isReachable.test(process) && metadata.isFollowing(process.node());
+        return isReachable.test(process)
+                && metadata.isFollowing(process.node())
+                && !links.get().isSlow(process.node());
     }
 
     /** Purges a volume with an audit log entry, like an API request. */

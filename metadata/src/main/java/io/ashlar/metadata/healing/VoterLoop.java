@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -29,16 +30,17 @@ import org.slf4j.LoggerFactory;
 public final class VoterLoop {
     private static final Logger LOG = LoggerFactory.getLogger(VoterLoop.class);
 
-    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration TICK = Duration.ofMillis(250);
 
     /** Ticks between checks of the voters, long enough for a change to complete. */
-    private static final int TICKS_PER_CHECK = 10;
+    private static final int TICKS_PER_CHECK = 20;
 
     private final Clock clock;
     private final Shard shard;
     private final MetadataServer server;
     private final NodeId self;
     private final Predicate<ProcessId> isReachable;
+    private final BooleanSupplier isIsolated;
     private final Supplier<Links> links;
     private final Downtime silence = new Downtime();
     private final IsolatedLeader isolated;
@@ -50,6 +52,8 @@ public final class VoterLoop {
 
     /**
      * @param isReachable whether a process has responded recently
+     * @param isIsolated whether this node is isolated, by the lease time. Its peers start to take
+     *     over a grace period later, and need a leader that receives their requests by then
      * @param links the broken links between nodes
      */
     public VoterLoop(
@@ -58,12 +62,14 @@ public final class VoterLoop {
             MetadataServer server,
             NodeId self,
             Predicate<ProcessId> isReachable,
+            BooleanSupplier isIsolated,
             Supplier<Links> links) {
         this.clock = clock;
         this.shard = shard;
         this.server = server;
         this.self = self;
         this.isReachable = isReachable;
+        this.isIsolated = isIsolated;
         this.links = links;
         this.isolated = new IsolatedLeader(self);
         this.cutOff = new IsolatedLeader(self);
@@ -97,7 +103,7 @@ public final class VoterLoop {
         if (isChangePending) {
             return;
         }
-        boolean isDeaf = Isolation.isIsolated(server.client(), self, isReachable);
+        boolean isDeaf = isIsolated.getAsBoolean();
         isolated.check(server.client().voters(), isLeader, isDeaf, clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
@@ -110,28 +116,31 @@ public final class VoterLoop {
 
     /**
      * A node that cannot reach the leader can change nothing, so prefer a leader that reaches more
-     * nodes.
+     * nodes. A slow leader delays every change, so among those prefer one that is not slow.
      */
     private void transferIfCutOff(boolean isLeader) {
         if (isChangePending) {
             return;
         }
         Links known = links.get();
-        int broken = known.missing(self).size();
+        int own = handicap(known, self);
         List<NodeId> better =
                 server.client().voters().stream()
-                        .filter(voter -> known.missing(voter).size() < broken)
+                        .filter(voter -> handicap(known, voter) < own)
                         .toList();
         cutOff.check(better, isLeader, !better.isEmpty(), clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
-                            "{} leads the control plane, but does not reach {}: it hands over to"
-                                    + " {}, which reaches more nodes",
+                            "{} is the Raft leader, but is {}; it transfers leadership to {}",
                             self,
-                            known.missing(self),
+                            known.describe(self),
                             to);
                     await("the hand-over to " + to, server.transferLeadership(to));
                 });
+    }
+
+    private static int handicap(Links links, NodeId node) {
+        return 2 * links.missing(node).size() + (links.isSlow(node) ? 1 : 0);
     }
 
     private void checkVoters() {

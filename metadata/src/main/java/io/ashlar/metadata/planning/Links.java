@@ -7,15 +7,17 @@ import io.ashlar.metadata.state.PgConfig;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * The broken links between live nodes, and the nodes that therefore yield their primary and owner
- * roles (docs/protocol.md, "Broken links"). The result is a deterministic function of the links.
- * Immutable; safety does not depend on it.
+ * The broken or slow links between live nodes, the slow nodes, and the nodes that therefore yield
+ * their primary and owner roles (docs/protocol.md, "Broken links", "Slow components"). The result
+ * is a deterministic function of the links. Immutable; safety does not depend on it.
  */
 public final class Links {
     /** One direction between two nodes. */
@@ -39,16 +41,30 @@ public final class Links {
     private final SortedMap<NodeId, SortedSet<NodeId>> missing = new TreeMap<>();
 
     private final SortedSet<NodeId> yielding = new TreeSet<>();
+    private final List<Link> avoided;
+    private final SortedSet<NodeId> slow;
 
     /**
      * @param lost broken directions
      * @param recovered directions that work again, but not yet for long enough to be trusted
      */
     public Links(Collection<Link> lost, Collection<Link> recovered) {
+        this(lost, recovered, List.of());
+    }
+
+    private Links(Collection<Link> lost, Collection<Link> avoided, Collection<NodeId> slow) {
+        this.avoided = List.copyOf(avoided);
+        this.slow = new TreeSet<>(slow);
         this.lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
         lost.forEach(this::note);
-        recovered.forEach(this::note);
+        avoided.forEach(this::note);
         decide();
+        yielding.addAll(slow);
+    }
+
+    /** Returns a copy in which slow nodes yield, and slow links are avoided like broken ones. */
+    public Links withSlow(Collection<NodeId> nodes, Collection<Link> links) {
+        return new Links(lost, Stream.concat(avoided.stream(), links.stream()).toList(), nodes);
     }
 
     private void note(Link link) {
@@ -84,7 +100,17 @@ public final class Links {
     }
 
     public boolean areIntact() {
-        return missing.isEmpty();
+        return yielding.isEmpty();
+    }
+
+    /** Whether a node is far slower than its peers. */
+    public boolean isSlow(NodeId node) {
+        return slow.contains(node);
+    }
+
+    /** Says why a node has a {@link #penalty}. */
+    public String describe(NodeId node) {
+        return isSlow(node) ? "far slower than its peers" : "not linked with " + missing(node);
     }
 
     /** The directions that are broken now. */
@@ -121,7 +147,7 @@ public final class Links {
     /**
      * The penalty for a node as owner of a volume in a pool: the number of nodes that it does not
      * reach, whose host paths would fail, plus the groups of which such a node is primary, plus one
-     * if it yields. Zero while its links are intact.
+     * if it yields. Zero while its links are intact and it is not slow.
      */
     public int penalty(NodeId node, int pool, ControlState state) {
         SortedSet<NodeId> others = missing(node);

@@ -22,6 +22,9 @@ public enum HealthCode {
     NODE_OUT_OF_TOUCH(WARNING, "It does not learn of changes, and cannot take over from others."),
     NODE_NOT_STARTED(WARNING, "A machine that serves nothing holds the cluster's credentials."),
     LINK_LOST(WARNING, "One of the two nodes gives up its volumes and placement groups."),
+    NODE_SLOW(WARNING, "It gives up its roles, and its replicas fall behind if their pools allow."),
+    LINK_SLOW(WARNING, "One of the two nodes gives up its volumes and primary roles."),
+    DEVICE_SLOW(WARNING, "Its replicas are not primaries, and fall behind if their pools allow."),
     CLOCK_SKEW(
             WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
     DRAIN_BLOCKED(WARNING, "The node cannot be emptied or removed."),

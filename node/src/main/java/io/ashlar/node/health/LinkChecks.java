@@ -58,7 +58,7 @@ final class LinkChecks {
         }
     }
 
-    private static String subject(int from, int to) {
+    static String subject(int from, int to) {
         return "link/" + from + "-" + to;
     }
 

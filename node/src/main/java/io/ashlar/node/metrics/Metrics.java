@@ -36,6 +36,7 @@ public final class Metrics implements AutoCloseable {
     private final JvmGcMetrics garbageCollection = new JvmGcMetrics();
     private final MetadataClient metadata;
     private final VolumeMoves moves;
+    private final LatencyMetrics latencies;
 
     public Metrics(
             ProcessId self,
@@ -44,6 +45,7 @@ public final class Metrics implements AutoCloseable {
             VolumeMoves moves) {
         this.metadata = metadata;
         this.moves = moves;
+        this.latencies = new LatencyMetrics(registry, replication.latencies()::measurements);
         VolumeCounters volumes = moves.counters();
         ReplicationCounters groups = replication.counters();
         new ClassLoaderMetrics().bindTo(registry);
@@ -271,6 +273,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     public String scrape() {
+        latencies.refresh();
         return registry.scrape() + VolumeMetrics.of(metadata.state().volumes(), moves.statistics());
     }
 

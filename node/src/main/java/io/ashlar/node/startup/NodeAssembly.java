@@ -45,6 +45,7 @@ import io.ashlar.node.configuration.UcxSettings;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
 import io.ashlar.node.health.LocalChecks;
+import io.ashlar.node.health.SlowChecks;
 import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.logging.PlacementLog;
@@ -97,6 +98,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -297,6 +299,8 @@ public final class NodeAssembly implements AutoCloseable {
         opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
         groups.start();
         opened("groups", groups::stop);
+        opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);
+        health.add(() -> SlowChecks.of(groups.latencies().slowness().components()));
         opened(
                 "generation",
                 controlPlane
@@ -345,6 +349,7 @@ public final class NodeAssembly implements AutoCloseable {
                         server,
                         configuration.node(),
                         groups::isReachable,
+                        groups::isIsolated,
                         groups::links);
         opened("votes", votes.start()::run);
         if (configuration.bootstrap()) {
@@ -437,6 +442,13 @@ public final class NodeAssembly implements AutoCloseable {
         } catch (OperatorException e) {
             LOG.warn("the format version is not recorded yet: {}", e.getMessage());
         }
+    }
+
+    private static Map<NodeId, Long> sentBytes(TcpTransport transport) {
+        return transport.links().stream()
+                .collect(
+                        Collectors.toMap(
+                                LinkStatus::to, l -> l.tcpBytes() + l.ucxBytes(), Long::sum));
     }
 
     private static Set<Integer> compressedPools(ControlState state) {

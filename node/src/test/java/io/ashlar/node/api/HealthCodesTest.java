@@ -8,6 +8,7 @@ import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.HealthSchemas.HealthReport;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Secret;
@@ -27,7 +28,9 @@ import io.ashlar.node.health.HealthCode;
 import io.ashlar.node.health.LocalChecks;
 import io.ashlar.node.health.LoggedEvents;
 import io.ashlar.node.health.Severity;
+import io.ashlar.node.health.SlowChecks;
 import io.ashlar.node.health.Subjects;
+import io.ashlar.replication.SlowComponent;
 import io.ashlar.security.CertificateAuthority;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -140,6 +143,13 @@ class HealthCodesTest extends ApiFixture {
             case LINK_LOST -> {
                 links = new Links(List.of(new Links.Link(new NodeId(1), new NodeId(3))), List.of());
                 yield new Problem("link/1-3", () -> links = Links.INTACT);
+            }
+            case NODE_SLOW -> slow("node/2", new SlowComponent.Node(new NodeId(2)));
+            case LINK_SLOW ->
+                    slow("link/1-3", new SlowComponent.Link(new NodeId(1), new NodeId(3)));
+            case DEVICE_SLOW -> {
+                DeviceId device = new DeviceId(new UUID(1, 2));
+                yield slow("device/" + device, new SlowComponent.Device(new NodeId(2), device));
             }
             case CLOCK_SKEW ->
                     reports(
@@ -294,6 +304,11 @@ class HealthCodesTest extends ApiFixture {
                 .endsWith("[redacted] was given as a name");
         localConditions = events::conditions;
         return new Problem("node/1", () -> nanos.addAndGet(Duration.ofMinutes(1).toNanos()));
+    }
+
+    private Problem slow(String subject, SlowComponent.Id id) {
+        var slow = new SlowComponent(id, 700_000_000L, 300_000L, 15_000_000_000L);
+        return local(subject, () -> SlowChecks.of(List.of(slow)), () -> SlowChecks.of(List.of()));
     }
 
     private Problem blockDrain() {

@@ -87,13 +87,17 @@ public sealed interface LeaseMessage extends PeerMessage {
         int count = Wire.readCount(in, Limits.NODES_MAX, Short.BYTES);
         List<NodeId> nodes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            int node = Wire.readShort(in);
-            if (node == 0) {
-                throw new WireFormatException("there is no node 0");
-            }
-            nodes.add(new NodeId(node));
+            nodes.add(readNode(in));
         }
         return nodes;
+    }
+
+    static NodeId readNode(ByteBuf in) {
+        int node = Wire.readShort(in);
+        if (node == 0) {
+            throw new WireFormatException("there is no node 0");
+        }
+        return new NodeId(node);
     }
 
     static LeaseMessage decode(int type, ByteBuf in) {

@@ -32,6 +32,9 @@
  * 0x0123 Inspected         member → primary         the checksums, and the corrupt blocks
  * 0x0201 Heartbeat         any → any                requests a lease
  * 0x0202 HeartbeatReply    any → any                grants it
+ * 0x0211 Probe             any → any                requests a reply on the data lane
+ * 0x0212 ProbeReply        any → any                the reply
+ * 0x0213 LatencyReport     any → any                latencies; from the leader, the slow components
  * 0x0301 GroupRequest      owner → primary          a read, write, compare and write, trim or fence
  * 0x0302 GroupResponse     primary → owner          the result
  * </pre>

@@ -20,6 +20,7 @@ import io.ashlar.common.WireFormatException;
 import io.ashlar.replication.PeerMessage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.SlowComponent;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -104,6 +105,9 @@ class MessageCodecTest {
                 new LeaseMessage.Heartbeat(
                         123_456_789L, true, false, true, List.of(new NodeId(2), new NodeId(7))),
                 new LeaseMessage.HeartbeatReply(31, 123_456_789L, 44, 73),
+                new LatencyMessage.Probe(123_456_789L),
+                new LatencyMessage.ProbeReply(31, 123_456_789L),
+                latencyReport(),
                 new RequestMessage.GroupRequest(
                         1,
                         2,
@@ -157,9 +161,25 @@ class MessageCodecTest {
         return new RequestMessage.GroupResponse(7, 1, 2, Optional.of(reply));
     }
 
+    private static PeerMessage latencyReport() {
+        NodeId node = new NodeId(2);
+        DeviceId device = new DeviceId(new UUID(5, 6));
+        return new LatencyMessage.LatencyReport(
+                List.of(new LatencyMessage.PeerLatency(node, 11, 12, 13)),
+                List.of(new LatencyMessage.DeviceLatency(device, 14)),
+                true,
+                List.of(
+                        new SlowComponent(new SlowComponent.Node(node), 15, 16, 17),
+                        new SlowComponent(new SlowComponent.Link(node, new NodeId(7)), 18, 19, 20),
+                        new SlowComponent(new SlowComponent.Device(node, device), 21, 22, 23)));
+    }
+
     private static PeerMessage decode(int type, ByteBuf body) {
         if (type >= RequestMessage.FIRST_TYPE) {
             return RequestMessage.decode(type, body);
+        }
+        if (type >= LatencyMessage.FIRST_TYPE) {
+            return LatencyMessage.decode(type, body);
         }
         return type >= LeaseMessage.FIRST_TYPE
                 ? LeaseMessage.decode(type, body)

@@ -9,6 +9,7 @@ import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.chunkstore.WriteSampler;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
@@ -52,6 +53,7 @@ public final class SimDevice implements ChunkDevice {
     private final SimDisk disk;
     private final SimProcess process;
     private final Map<PgId, ArrayDeque<Batch>> waiting = new HashMap<>();
+    private final WriteSampler sampler = new WriteSampler();
     private final List<Decided> decided = new ArrayList<>();
 
     /** Groups with a rejected log entry; their later entries are rejected too. */
@@ -104,10 +106,21 @@ public final class SimDevice implements ChunkDevice {
             Check.argument(op.pg().equals(pg), "a batch of %s and %s", pg, op.pg());
         }
         ArrayDeque<Batch> queue = waiting.computeIfAbsent(pg, _ -> new ArrayDeque<>());
-        queue.add(new Batch(List.copyOf(ops), cached, executor, done));
+        queue.add(new Batch(List.copyOf(ops), cached, executor, sampler.wrap(done)));
         if (queue.size() == 1) {
             process.after(disk.applyDelay(), () -> applyNext(pg, queue));
         }
+    }
+
+    @Override
+    public WriteSampler sampler() {
+        return sampler;
+    }
+
+    @Override
+    public void probe() {
+        Consumer<WriteResult> done = sampler.wrap(_ -> {});
+        process.after(disk.syncDelay(), () -> done.accept(WriteResult.DURABLE));
     }
 
     private void applyNext(PgId pg, ArrayDeque<Batch> queue) {

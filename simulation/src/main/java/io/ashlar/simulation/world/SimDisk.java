@@ -83,6 +83,7 @@ public final class SimDisk {
     private final Map<PgId, GroupStore> durable = new TreeMap<>();
     private final ArrayDeque<List<StoreOp>> unsynced = new ArrayDeque<>();
     private long hangsUntilNanos;
+    private long extraSyncNanos;
     private long readBytesPeak;
     private boolean full;
     private boolean nearlyFull;
@@ -123,11 +124,16 @@ public final class SimDisk {
     }
 
     long syncDelay() {
-        return hang() + delay(settings.syncNanosMin, settings.syncNanosMax);
+        return hang() + extraSyncNanos + delay(settings.syncNanosMin, settings.syncNanosMax);
     }
 
     private long hang() {
         return Math.max(0, hangsUntilNanos - world.nowNanos());
+    }
+
+    /** Adds this time to every fsync; 0 ends that. */
+    public void slowDown(long nanos) {
+        extraSyncNanos = nanos;
     }
 
     /** Delays all requests for this long, without an error. */

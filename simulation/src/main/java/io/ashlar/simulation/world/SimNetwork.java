@@ -52,6 +52,7 @@ public final class SimNetwork {
     private final Set<Link> cuts = new HashSet<>();
     private final Map<NodeId, Long> deafSinceNanos = new TreeMap<>();
     private final Map<Link, Long> stalledUntilNanos = new HashMap<>();
+    private final Map<Link, Long> extraDelayNanos = new HashMap<>();
     private final List<SimStream> streams = new ArrayList<>();
     private Observer observer = (_, _, _) -> {};
 
@@ -153,6 +154,15 @@ public final class SimNetwork {
 
     long stalledUntil(NodeId from, NodeId to) {
         return stalledUntilNanos.getOrDefault(new Link(from, to), 0L);
+    }
+
+    long extraDelay(NodeId from, NodeId to) {
+        return extraDelayNanos.getOrDefault(new Link(from, to), 0L);
+    }
+
+    /** Adds this time to every message from one node to the other; 0 ends that. */
+    public void slowDown(NodeId from, NodeId to, long nanos) {
+        extraDelayNanos.put(new Link(from, to), nanos);
     }
 
     /** Delays all messages from one node to the other by this long. */

@@ -106,7 +106,7 @@ final class SimStream {
             return; // into the socket's buffer, and lost with it
         }
         long now = network.world().nowNanos();
-        long arrival = now + network.delay();
+        long arrival = now + network.delay() + network.extraDelay(from(), to());
         arrival = Math.max(arrival, network.stalledUntil(from(), to()));
         lastArrivalNanos = Math.max(arrival, lastArrivalNanos);
         inFlight.add(new Envelope(message, lastArrivalNanos));

@@ -295,7 +295,7 @@ public final class Owner {
                             problem == null ? MoveResult.Code.NO_SUCH_NODE : problem,
                             epoch,
                             problem == MoveResult.Code.NOT_READY
-                                    ? "not linked with " + context.links().get().missing(to)
+                                    ? context.links().get().describe(to)
                                     : ""));
             return;
         }

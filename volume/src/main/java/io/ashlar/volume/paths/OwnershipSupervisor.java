@@ -99,7 +99,7 @@ public final class OwnershipSupervisor {
             } else if (successor != null
                     && hindrances.of(successor.id(), volume.pool()) < hindrance) {
                 NodeId owner = volume.owner().node();
-                propose(volume, successor, "not linked with " + links.get().missing(owner));
+                propose(volume, successor, links.get().describe(owner));
             }
         }
     }

@@ -12,14 +12,17 @@ import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
+import io.ashlar.replication.latency.Slowness;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a primary's next configuration change, one at a time: remove lost members, add caught-up
- * learners, hand over to the preferred primary, and remove non-target members once all targets are
- * members. Owned by the group's shard.
+ * Chooses a primary's next configuration change, one at a time: remove lost and slow members, add
+ * caught-up learners, hand over to the preferred primary, and remove non-target members once all
+ * targets are members. Owned by the group's shard.
  */
 public final class Membership {
     private final GroupContext group;
@@ -41,6 +44,13 @@ public final class Membership {
         }
         if (!primary.isServing()) {
             return null;
+        }
+        Slowness slowness = environment.slowness().get();
+        Set<NodeId> slow =
+                slowness.removable(
+                        primary.config(), group.inSyncMin(), environment.leases()::isLeaving);
+        if (!slow.isEmpty() && !environment.suspendsFailureDetection()) {
+            return new Change.Remove(new TreeSet<>(slow));
         }
         Learner ready = primary.catchUps().readyForPromotion();
         NodeRecord node = ready == null ? null : group.view().nodes().get(ready.process.node());
@@ -64,9 +74,10 @@ public final class Membership {
         if (primary.readLeases().areHeldByNonMembers()) {
             return null; // a new primary would not know about these read leases
         }
-        NodeId successor = successor(primary, nowNanos);
+        NodeId successor = successor(primary, slowness, nowNanos);
         if (successor != null) {
-            return environment.metadata().isInTouch() && environment.handOvers().begin()
+            boolean isSlow = slowness.affects(primary.config(), environment.self().node());
+            return environment.metadata().isInTouch() && environment.handOvers().begin(isSlow)
                     ? new Change.HandOver(successor)
                     : null;
         }
@@ -77,27 +88,29 @@ public final class Membership {
     }
 
     /**
-     * Chooses an eligible successor: the preferred primary; else any target, if this node is not a
-     * target and all targets are members. During a shutdown, any eligible member.
+     * Chooses an eligible successor: the preferred primary; else any member, if the local replica
+     * is slow; else any target, if this node is not a target and all targets are members. None of
+     * these may be slow. During a shutdown, any eligible member.
      */
-    private @Nullable NodeId successor(Primary primary, long nowNanos) {
+    private @Nullable NodeId successor(Primary primary, Slowness slowness, long nowNanos) {
         PgConfig config = primary.config();
         NodeId self = environment.self().node();
         if (environment.handOvers().isAt(ShutdownStage.HANDING_OVER)) {
             return anyEligibleMember(primary, nowNanos);
         }
-        if (config.preferred().equals(self)) {
-            return null;
-        }
-        if (primary.canBePrimary(config.preferred(), nowNanos)) {
+        Predicate<NodeId> isEligible =
+                node -> primary.canBePrimary(node, nowNanos) && !slowness.affects(config, node);
+        if (isEligible.test(config.preferred())) {
             return config.preferred();
         }
-        if (!config.targets().contains(self) && isWhole(config)) {
-            for (NodeId target : config.targets()) {
-                if (primary.canBePrimary(target, nowNanos)) {
-                    return target;
-                }
-            }
+        if (slowness.affects(config, self)) {
+            List<NodeId> fast = config.members().keySet().stream().filter(isEligible).toList();
+            return fast.isEmpty() ? null : fast.get(config.id().index() % fast.size());
+        }
+        if (!config.preferred().equals(self)
+                && !config.targets().contains(self)
+                && isWhole(config)) {
+            return config.targets().stream().filter(isEligible).findFirst().orElse(null);
         }
         return null;
     }
@@ -134,6 +147,7 @@ public final class Membership {
     public boolean isSettled(PgConfig config) {
         return !environment.handOvers().isAt(ShutdownStage.HANDING_OVER)
                 && config.preferred().equals(environment.self().node())
+                && !environment.slowness().get().affects(config, environment.self().node())
                 && config.targets().containsAll(config.members().keySet());
     }
 

@@ -12,8 +12,10 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.VolumeCiphers;
+import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The services that all groups of a process share.
@@ -37,6 +39,7 @@ public record GroupEnvironment(
         BlockGroups groups,
         VolumeCiphers ciphers,
         Leases leases,
+        Supplier<Slowness> slowness,
         ReplicationCounters counters,
         HandOvers handOvers,
         ScrubBudget scrub,

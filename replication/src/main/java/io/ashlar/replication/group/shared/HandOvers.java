@@ -38,9 +38,14 @@ public final class HandOvers {
         return leave.compareTo(step) >= 0;
     }
 
-    /** Tries to acquire a slot, which must be released with {@link #end}. */
-    public boolean begin() {
-        if (open.incrementAndGet() <= most) {
+    /**
+     * Tries to acquire a slot, which must be released with {@link #end}.
+     *
+     * @param isSlow whether the primary is slow. Its groups already stall their volumes, so the
+     *     limit would only prolong that
+     */
+    public boolean begin(boolean isSlow) {
+        if (open.incrementAndGet() <= most || isSlow) {
             return true;
         }
         open.decrementAndGet();

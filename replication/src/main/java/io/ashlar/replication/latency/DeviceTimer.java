@@ -1,0 +1,70 @@
+package io.ashlar.replication.latency;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.Clock;
+import io.ashlar.replication.wire.LatencyMessage.DeviceLatency;
+import java.util.Optional;
+
+/**
+ * Times a sample of a device's writes, one at a time. Under overload the whole queue forms at the
+ * slowest device, however small the difference is. A write's latency is therefore divided by the
+ * backlog that it waited for. Thread-safe.
+ */
+final class DeviceTimer {
+    private final ChunkDevice device;
+    private final Clock clock;
+    private final LatencyWindow window = new LatencyWindow();
+    private boolean isArmed;
+    private boolean isWriting;
+    private long submittedNanos;
+    private long backlogBytes;
+
+    DeviceTimer(ChunkDevice device, Clock clock) {
+        this.device = device;
+        this.clock = clock;
+    }
+
+    /** Times the next write, unless one is being timed. */
+    synchronized void sample() {
+        if (!isArmed && !isWriting) {
+            isArmed = true;
+            device.sampler().sampleNext(this::onSubmit);
+        }
+    }
+
+    /** Whether no write has been submitted since {@link #sample}. */
+    synchronized boolean isIdle() {
+        return isArmed;
+    }
+
+    private synchronized Runnable onSubmit() {
+        isArmed = false;
+        isWriting = true;
+        submittedNanos = clock.nanos();
+        backlogBytes = device.pendingBytes();
+        return this::onComplete;
+    }
+
+    private synchronized void onComplete() {
+        isWriting = false;
+        addSample();
+    }
+
+    private void addSample() {
+        window.add((clock.nanos() - submittedNanos) / (1 + backlogBytes / Comparison.UNIT_BYTES));
+    }
+
+    /** Ends a second. */
+    synchronized void advance() {
+        if (isWriting) {
+            addSample();
+        }
+        window.advance();
+    }
+
+    synchronized Optional<DeviceLatency> latency() {
+        return window.isKnown()
+                ? Optional.of(new DeviceLatency(device.id(), window.nanos()))
+                : Optional.empty();
+    }
+}

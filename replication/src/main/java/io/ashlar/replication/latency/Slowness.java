@@ -1,0 +1,109 @@
+package io.ashlar.replication.latency;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.replication.SlowComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The slow components, and what follows for placement groups (docs/protocol.md, "Slow components").
+ * Safety does not depend on it.
+ */
+public record Slowness(List<SlowComponent> components) {
+    public static final Slowness NONE = new Slowness(List.of());
+
+    public Slowness {
+        components = List.copyOf(components);
+    }
+
+    public boolean isEmpty() {
+        return components.isEmpty();
+    }
+
+    /** Whether a replica is on a slow node or a slow device. */
+    public boolean affects(NodeId node, DeviceId device) {
+        for (SlowComponent each : components) {
+            if (each.id().equals(new SlowComponent.Node(node))
+                    || each.id().equals(new SlowComponent.Device(node, device))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a node is a member of the group with a slow replica. */
+    public boolean affects(PgConfig group, NodeId node) {
+        Member member = isEmpty() ? null : group.members().get(node);
+        return member != null && affects(node, member.device());
+    }
+
+    /**
+     * Returns the slow backups that the group can do without.
+     *
+     * @param isLeaving whether a process is shutting down, and so does not count for the minimum
+     */
+    public SortedSet<NodeId> removable(
+            PgConfig group, int inSyncMin, Predicate<ProcessId> isLeaving) {
+        SortedSet<NodeId> removable = new TreeSet<>();
+        long spare = isEmpty() ? 0 : staying(group, isLeaving) - inSyncMin;
+        for (NodeId node : group.members().keySet()) {
+            if (removable.size() < spare && !node.equals(group.primary()) && affects(group, node)) {
+                removable.add(node);
+            }
+        }
+        return removable;
+    }
+
+    /** Whether a target must not join: it is slow, and the group has its minimum without it. */
+    public boolean excludes(
+            ControlState state,
+            PgId pg,
+            NodeId node,
+            DeviceId device,
+            Predicate<ProcessId> isLeaving) {
+        PgConfig group = state.placementGroups().get(pg);
+        Pool pool = state.pools().get(pg.pool());
+        return affects(node, device)
+                && group != null
+                && pool != null
+                && group.targets().contains(node)
+                && !group.members().containsKey(node)
+                && staying(group, isLeaving) >= pool.inSyncMin();
+    }
+
+    private static long staying(PgConfig group, Predicate<ProcessId> isLeaving) {
+        return group.members().values().stream()
+                .map(Member::process)
+                .filter(isLeaving.negate())
+                .count();
+    }
+
+    /** Adds the slow nodes and links to the broken links, so that roles avoid them all. */
+    public Links addTo(Links broken) {
+        if (isEmpty()) {
+            return broken;
+        }
+        List<NodeId> nodes = new ArrayList<>();
+        List<Links.Link> links = new ArrayList<>();
+        for (SlowComponent each : components) {
+            switch (each.id()) {
+                case SlowComponent.Node(NodeId node) -> nodes.add(node);
+                case SlowComponent.Link(NodeId lower, NodeId higher) ->
+                        links.add(new Links.Link(lower, higher));
+                case SlowComponent.Device _ -> {}
+            }
+        }
+        return broken.withSlow(nodes, links);
+    }
+}
