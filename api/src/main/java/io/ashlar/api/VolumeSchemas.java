@@ -12,6 +12,7 @@ public final class VolumeSchemas {
     /**
      * A pool.
      *
+     * @param inSyncMinWanted a higher minimum that applies once every group has that many replicas
      * @param compression of what is written from now on: {@code lz4} or {@code none}
      */
     public record Pool(
@@ -20,6 +21,7 @@ public final class VolumeSchemas {
             int placementGroups,
             int replicas,
             int inSyncMin,
+            @Nullable Integer inSyncMinWanted,
             String compression,
             int volumes,
             @Nullable Qos qos) {}
@@ -235,9 +237,14 @@ public final class VolumeSchemas {
             @Nullable String compression) {}
 
     /**
-     * Request: pool settings.
+     * Request: pool settings; an absent one is unchanged.
      *
      * @param compression {@code lz4} or {@code none}
+     * @param inSyncMin if absent beside {@code replicas}: one less than that, and at least 1
      */
-    public record PoolSettings(@Nullable String compression) {}
+    public record PoolSettings(
+            @Nullable String compression,
+            @Nullable Integer placementGroups,
+            @Nullable Integer replicas,
+            @Nullable Integer inSyncMin) {}
 }

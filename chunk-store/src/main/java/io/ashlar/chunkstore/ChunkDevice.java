@@ -4,10 +4,12 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -25,6 +27,9 @@ public interface ChunkDevice extends AutoCloseable {
 
     /** Returns the placement groups that have anything on the device. Blocking; for startup. */
     Set<PgId> groups();
+
+    /** Returns the last {@link StoreOp.PutLayout} of each group. Blocking; for startup. */
+    Map<PgId, Payload> layouts();
 
     /**
      * Loads a group's log and state, which are empty for an unknown group. Blocking; for startup,

@@ -10,4 +10,6 @@ import java.util.List;
  * @param committed the stored commit point, or 0
  * @param state the last {@link StoreOp.PutState} value, or empty
  */
-public record GroupContents(List<LogEntry> log, long committed, Payload state) {}
+public record GroupContents(List<LogEntry> log, long committed, Payload state) {
+    public static final GroupContents EMPTY = new GroupContents(List.of(), 0, Payload.EMPTY);
+}

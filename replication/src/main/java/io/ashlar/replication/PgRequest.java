@@ -5,6 +5,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.CompareMark;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
+import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,62 @@ public sealed interface PgRequest {
     VolumeId volume();
 
     long accessEpoch();
+
+    /**
+     * Returns this request for the group that has its chunk at another striping. A request that
+     * concerns a whole group is returned unchanged; its sender must check for a split afterwards.
+     */
+    default PgRequest regrouped(Striping striping) {
+        return switch (this) {
+            case Write(var pg, long epoch, var chunk, int offset, var data, int[] checksums) ->
+                    new Write(
+                            striping.regroup(pg, chunk.index()),
+                            epoch,
+                            chunk,
+                            offset,
+                            data,
+                            checksums);
+            case OrWrite(var pg, long epoch, var chunk, int offset, var data, int[] checksums) ->
+                    new OrWrite(
+                            striping.regroup(pg, chunk.index()),
+                            epoch,
+                            chunk,
+                            offset,
+                            data,
+                            checksums);
+            case Read(var pg, long epoch, var chunk, int offset, int length) ->
+                    new Read(striping.regroup(pg, chunk.index()), epoch, chunk, offset, length);
+            case ReadSnapshot(var pg, var chunk, int offset, int length) ->
+                    new ReadSnapshot(striping.regroup(pg, chunk.index()), chunk, offset, length);
+            case ListChanges(var pg, var chunk, int count, var since) ->
+                    new ListChanges(striping.regroup(pg, chunk.index()), chunk, count, since);
+            case ListOwn(var pg, var chunk, int count) ->
+                    new ListOwn(striping.regroup(pg, chunk.index()), chunk, count);
+            case CompareAndWrite(
+                            var pg,
+                            long epoch,
+                            var chunk,
+                            var compared,
+                            var data,
+                            int[] checksums,
+                            var mark,
+                            var answered) ->
+                    new CompareAndWrite(
+                            striping.regroup(pg, chunk.index()),
+                            epoch,
+                            chunk,
+                            compared,
+                            data,
+                            checksums,
+                            mark,
+                            answered);
+            case Settle(var pg, long epoch, var chunk, var mark) ->
+                    new Settle(striping.regroup(pg, chunk.index()), epoch, chunk, mark);
+            case Trim(var pg, long epoch, var range) ->
+                    new Trim(striping.regroup(pg, range.chunk().index()), epoch, range);
+            case Fence _, Force _ -> this;
+        };
+    }
 
     /**
      * Writes inside one chunk. The primary widens it to whole blocks.

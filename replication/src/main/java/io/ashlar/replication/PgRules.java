@@ -144,6 +144,10 @@ public record PgRules(Set<Rule> off) {
         YIELD_LEASE,
         /** A learner is promoted only if the targets are unchanged since it started. */
         LEARN_TARGETS,
+        /** A member promises a term after a split only once it has split its replica. */
+        SPLIT_BEFORE_PROMISE,
+        /** A group is opened only once the local replicas of its ancestors have been split. */
+        SPLIT_BEFORE_CHILD,
         /** A backup's read lease expires before its primary's lease. */
         LOAN_IN_LEASE,
         /** A read lease starts when it was requested, not when the grant arrived. */

@@ -9,6 +9,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.common.Striping;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ClusterSettings;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.client.GroupClients;
@@ -32,13 +34,17 @@ import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.split.SplitDevice;
+import io.ashlar.replication.split.SplitOrder;
 import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
 import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.LeaseMessage;
+import io.ashlar.replication.wire.ReconcileAfterSplit;
 import io.ashlar.replication.wire.RequestMessage;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -71,20 +77,25 @@ public final class ReplicationNode implements BlockGroups {
     /** Ticks between two checks of an idle group. */
     private static final int IDLE_TICKS = 20;
 
+    /** Collects the splits of many replicas into one pass over the groups. */
+    private static final long PLACE_AGAIN_NANOS = 5_000_000L;
+
     private static final class Slot {
         final PlacementGroup group;
         final Shard shard;
-        final ChunkDevice device;
+        final SplitDevice device;
         volatile GroupStatus status;
         volatile Optional<ScrubStatus> scrub = Optional.empty();
 
-        Slot(PlacementGroup group, Shard shard, ChunkDevice device) {
+        Slot(PlacementGroup group, Shard shard, SplitDevice device) {
             this.group = group;
             this.shard = shard;
             this.device = device;
             this.status = group.status();
         }
     }
+
+    private record EarlyRequest(ProcessId from, ReconcileAfterSplit message) {}
 
     private record ConfigIndex(ControlState of, long index) {}
 
@@ -99,7 +110,18 @@ public final class ReplicationNode implements BlockGroups {
     private final GroupEnvironment environment;
 
     /** Includes devices added since the start, and failed ones. */
-    private final List<ChunkDevice> devices = new CopyOnWriteArrayList<>();
+    private final List<SplitDevice> devices = new CopyOnWriteArrayList<>();
+
+    private final SplitOrder splitOrder = new SplitOrder(devices);
+
+    /** The groups that were closed for a split, until they are open again. */
+    private final Map<PgId, Slot> closed = new ConcurrentHashMap<>();
+
+    /** Reconcile requests that have arrived before their group was opened after a split. */
+    private final Map<PgId, EarlyRequest> earlyRequests = new ConcurrentHashMap<>();
+
+    /** The shards on which {@link #placeAgain} has a task pending. */
+    private final Set<Integer> placingAgain = ConcurrentHashMap.newKeySet();
 
     private final List<Shard> shards;
     private final Shard livenessShard;
@@ -158,8 +180,8 @@ public final class ReplicationNode implements BlockGroups {
             Shard livenessShard,
             Executor loader,
             Consumer<String> fatal) {
-        devices.forEach(this::register);
         this.loader = loader;
+        devices.forEach(this::register);
         this.shards = List.copyOf(shards);
         this.livenessShard = livenessShard;
         this.leases = new Leases(transport.self(), clock, settings, rules);
@@ -170,7 +192,7 @@ public final class ReplicationNode implements BlockGroups {
                         clock,
                         transport,
                         metadata,
-                        this.devices,
+                        Collections.unmodifiableList(this.devices),
                         this.shards,
                         livenessShard,
                         process -> !leases.isUnresponsive(process, settings.leaseNanos()));
@@ -207,7 +229,9 @@ public final class ReplicationNode implements BlockGroups {
         transport.register(Lane.LIVENESS, new LeaseFamily());
     }
 
-    private void register(ChunkDevice device) {
+    private void register(ChunkDevice disk) {
+        SplitDevice device = new SplitDevice(disk);
+        device.resumeDeletions(loader);
         for (PgId pg : device.groups()) {
             storedGroups.computeIfAbsent(pg, _ -> new CopyOnWriteArrayList<>()).add(device);
         }
@@ -351,15 +375,13 @@ public final class ReplicationNode implements BlockGroups {
                             state.settings().copyBytesPerSecondMax());
             environment.ciphers().retain(state.volumes().keySet());
         }
-        boolean mayPlace = includesRegistration(state);
-        for (PgConfig config : state.placementGroups().values()) {
-            if (mayPlace
-                    && shardNumber(config.id()) == number
-                    && !mine.containsKey(config.id())
-                    && isLocal(config)) {
-                place(number, config.id(), ownMember(config), state, 0);
+        for (Slot slot : List.copyOf(mine.values())) {
+            if (slot.group.isSplitIn(state)) {
+                close(number, slot);
             }
         }
+        boolean mayPlace = includesRegistration(state);
+        placeLocalGroups(number);
         for (PgId pg : storedGroups.keySet()) {
             if (state.isPoolDeleted(pg.pool())
                     && mayPlace
@@ -375,6 +397,52 @@ public final class ReplicationNode implements BlockGroups {
             slot.group.onView(state);
         }
         memberPeers[number] = memberPeersOf(memberPeers[number], state);
+    }
+
+    /** Closes a group whose pool was split. It is opened again once its replica has been split. */
+    private void close(int number, Slot slot) {
+        PgId pg = slot.group.id();
+        slot.group.close();
+        byShard.get(number).remove(pg);
+        slots.remove(pg);
+        closed.put(pg, slot);
+    }
+
+    private void placeLocalGroups(int number) {
+        ControlState state = views[number];
+        if (!includesRegistration(state)) {
+            return;
+        }
+        for (PgConfig config : state.placementGroups().values()) {
+            PgId pg = config.id();
+            if (shardNumber(pg) == number
+                    && !byShard.get(number).containsKey(pg)
+                    && (isLocal(config) || closed.containsKey(pg))) {
+                Slot former = closed.get(pg);
+                place(
+                        number,
+                        pg,
+                        ownMember(config),
+                        state,
+                        former == null ? 0 : former.group.epoch());
+            }
+        }
+    }
+
+    /** Opens the groups that have waited for a split, on all shards. */
+    private void placeAgain() {
+        for (int i = 0; i < shards.size(); i++) {
+            int number = i;
+            if (placingAgain.add(number)) {
+                shards.get(number)
+                        .schedule(
+                                PLACE_AGAIN_NANOS,
+                                () -> {
+                                    placingAgain.remove(number);
+                                    placeLocalGroups(number);
+                                });
+            }
+        }
     }
 
     private MemberPeers memberPeersOf(MemberPeers former, ControlState state) {
@@ -417,15 +485,53 @@ public final class ReplicationNode implements BlockGroups {
         if (former != null && former.failure().isEmpty()) {
             return;
         }
-        ChunkDevice device = chooseDevice(pg, member).orElse(null);
-        if (device != null) {
-            loading.get(number).put(pg, device);
-            placements.put(pg, device);
-            loader.execute(() -> load(number, pg, device, state, promised));
+        Pool pool = state.pools().get(pg.pool());
+        Striping ordered =
+                pool != null && environment.rules().has(Rule.SPLIT_BEFORE_CHILD)
+                        ? pool.striping()
+                        : null;
+        if (ordered != null && !splitOrder.mayOpen(pg, ordered)) {
+            return;
+        }
+        SplitDevice device = chooseDevice(pg, member).orElse(null);
+        if (device == null || (ordered != null && !splitOrder.beginOpening(pg, ordered, device))) {
+            return;
+        }
+        loading.get(number).put(pg, device);
+        placements.put(pg, device);
+        Runnable load = () -> load(number, pg, device, state, promised);
+        if (pool == null || device.failure().isPresent()) {
+            loader.execute(load);
+        } else {
+            loader.execute(() -> open(number, pg, device, pool.striping(), load));
         }
     }
 
-    private void load(int number, PgId pg, ChunkDevice device, ControlState state, long promised) {
+    /** Splits the replica if its pool has been split since it was stored, and then loads it. */
+    private void open(int number, PgId pg, SplitDevice device, Striping striping, Runnable load) {
+        int stored = device.storedGroupCount(pg).orElse(striping.count());
+        device.open(
+                pg,
+                striping,
+                loader,
+                isOpen -> {
+                    for (PgId child :
+                            pg.children(Math.max(stored, striping.initial()), striping.count())) {
+                        if (device.storedGroupCount(child).isPresent()) {
+                            storedGroups
+                                    .computeIfAbsent(child, _ -> new CopyOnWriteArrayList<>())
+                                    .add(device);
+                        }
+                    }
+                    if (isOpen) {
+                        load.run();
+                    } else {
+                        shards.get(number).execute(() -> onLoaded(number, pg, device, null));
+                    }
+                });
+    }
+
+    private void load(int number, PgId pg, SplitDevice device, ControlState state, long promised) {
         Shard shard = shards.get(number);
         PlacementGroup group = null;
         try {
@@ -440,27 +546,42 @@ public final class ReplicationNode implements BlockGroups {
             return;
         }
         PlacementGroup loaded = group;
-        if (shard.isCurrent()) {
-            onLoaded(number, pg, device, loaded);
-        } else {
-            shard.execute(() -> {
-                if (onLoaded(number, pg, device, loaded) && loaded != null) {
-                    loaded.onView(views[number]);
-                }
-            });
-        }
+        shard.execute(() -> onLoaded(number, pg, device, loaded));
     }
 
-    /** Returns false if another device was chosen meanwhile. */
-    private boolean onLoaded(
-            int number, PgId pg, ChunkDevice device, @Nullable PlacementGroup group) {
-        if (!loading.get(number).remove(pg, device) || group == null) {
-            return false;
+    /**
+     * @param group null if it could not be opened
+     */
+    private void onLoaded(int number, PgId pg, SplitDevice device, @Nullable PlacementGroup group) {
+        if (!loading.get(number).remove(pg, device)) {
+            return; // another device was chosen meanwhile
+        }
+        if (group == null || group.isSplitIn(views[number])) {
+            placeAgain();
+            return;
         }
         Slot slot = new Slot(group, shards.get(number), device);
         byShard.get(number).put(pg, slot);
         slots.put(pg, slot);
-        return true;
+        closed.remove(pg);
+        group.onView(views[number]);
+        if (splitOrder.onOpened(pg, group.groupCount())) {
+            placeAgain();
+        }
+        EarlyRequest early = earlyRequests.remove(pg);
+        if (early != null) {
+            onReconcileAfterSplit(early.from, early.message);
+        }
+    }
+
+    /** Keeps a request for a group that is not open yet, so that the split pauses I/O briefly. */
+    private void onReconcileAfterSplit(ProcessId from, ReconcileAfterSplit message) {
+        Slot slot = slots.get(message.pg());
+        if (slot == null || slot.group.groupCount() < message.groupCount()) {
+            earlyRequests.put(message.pg(), new EarlyRequest(from, message));
+        } else {
+            slot.group.onMessage(from, message);
+        }
     }
 
     /**
@@ -491,6 +612,23 @@ public final class ReplicationNode implements BlockGroups {
         }
     }
 
+    private Shard shardOf(PgId pg) {
+        return shards.get(shardNumber(pg));
+    }
+
+    /** Runs a task on a group's shard, with the instance that is open by then. */
+    private void withGroup(PgId pg, Consumer<PlacementGroup> task, Runnable ifClosed) {
+        shardOf(pg)
+                .execute(() -> {
+                    Slot slot = slots.get(pg);
+                    if (slot == null) {
+                        ifClosed.run();
+                    } else {
+                        task.accept(slot.group);
+                    }
+                });
+    }
+
     private int shardNumber(PgId pg) {
         return Math.floorMod(pg.index() + pg.pool(), shards.size());
     }
@@ -506,15 +644,22 @@ public final class ReplicationNode implements BlockGroups {
      * Prefers the device in the configuration, then one that has the group's data, then the least
      * loaded one. Failed devices are skipped.
      */
-    private Optional<ChunkDevice> chooseDevice(PgId pg, @Nullable Member member) {
-        List<ChunkDevice> working =
+    private Optional<SplitDevice> chooseDevice(PgId pg, @Nullable Member member) {
+        List<SplitDevice> working =
                 devices.stream().filter(device -> device.failure().isEmpty()).toList();
-        for (ChunkDevice device : working) {
+        Slot former = closed.get(pg);
+        if (former != null && working.contains(former.device)) {
+            return Optional.of(former.device);
+        }
+        if (working.isEmpty() && !slots.containsKey(pg) && (member != null || former != null)) {
+            return devices.stream().findFirst(); // so that it resigns
+        }
+        for (SplitDevice device : working) {
             if (member != null && member.device().equals(device.id())) {
                 return Optional.of(device);
             }
         }
-        for (ChunkDevice device : working) {
+        for (SplitDevice device : working) {
             if (storedGroups.getOrDefault(pg, List.of()).contains(device)) {
                 return Optional.of(device);
             }
@@ -584,6 +729,9 @@ public final class ReplicationNode implements BlockGroups {
                         storedGroups.remove(slot.group.id());
                         placements.remove(slot.group.id());
                         slots.remove(slot.group.id());
+                        closed.remove(slot.group.id());
+                        earlyRequests.remove(slot.group.id());
+                        splitOrder.forget(slot.group.id());
                     }
                     return isOver;
                 });
@@ -711,9 +859,11 @@ public final class ReplicationNode implements BlockGroups {
                     && isKeptOut(join.pg(), from.node(), join.device())) {
                 return;
             }
-            Slot slot = slots.get(groupMessage.pg());
-            if (slot != null) {
-                slot.shard.execute(() -> slot.group.onMessage(from, groupMessage));
+            if (groupMessage instanceof ReconcileAfterSplit request) {
+                shardOf(request.pg()).execute(() -> onReconcileAfterSplit(from, request));
+            } else {
+                withGroup(
+                        groupMessage.pg(), group -> group.onMessage(from, groupMessage), () -> {});
             }
         }
 
@@ -779,15 +929,13 @@ public final class ReplicationNode implements BlockGroups {
                                                     request.requestId(),
                                                     request.attempt(),
                                                     reply));
-            Slot slot = slots.get(request.request().pg());
-            if (slot == null) {
-                answer.accept(Optional.empty());
-            } else {
-                RequestOrigin origin = new RequestOrigin(from, request.requestId());
-                slot.shard.execute(() ->
-                        slot.group.onRequest(
-                                request.primaryEpoch(), request.request(), origin, answer));
-            }
+            RequestOrigin origin = new RequestOrigin(from, request.requestId());
+            withGroup(
+                    request.request().pg(),
+                    group ->
+                            group.onRequest(
+                                    request.primaryEpoch(), request.request(), origin, answer),
+                    () -> answer.accept(Optional.empty()));
         }
 
         @Override

@@ -44,6 +44,9 @@ final class FenceInvariants implements SimNetwork.Observer {
     /** The owner at each access epoch, and whether its predecessor handed the volume over. */
     private final Map<Term, VolumeRecord> terms = new HashMap<>();
 
+    /** The volume's pool when each term began. Groups that are split off later know its epoch. */
+    private final Map<Term, Pool> pools = new HashMap<>();
+
     /** The terms in which a handover was sent, and whether the owner issued a request after it. */
     private final Map<Term, Boolean> issuedSinceHandOver = new HashMap<>();
 
@@ -59,6 +62,7 @@ final class FenceInvariants implements SimNetwork.Observer {
     void onState(ControlState state) {
         for (VolumeRecord volume : state.volumes().values()) {
             Term term = new Term(volume.id(), volume.accessEpoch());
+            pools.computeIfAbsent(term, _ -> state.pools().get(volume.pool()));
             if (terms.put(term, volume) == null && volume.isHandedOver()) {
                 checkSilent(new Term(volume.id(), volume.accessEpoch() - 1));
             }
@@ -154,9 +158,8 @@ final class FenceInvariants implements SimNetwork.Observer {
                 || !checked.add(certificate)) {
             return;
         }
-        ControlState state = cluster.log().newest();
         VolumeRecord volume = terms.get(new Term(change.volume(), change.accessEpoch()));
-        Pool pool = volume == null ? null : state.pools().get(volume.pool());
+        Pool pool = pools.get(new Term(change.volume(), change.accessEpoch()));
         if (volume == null || pool == null) {
             return;
         }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ScrubStatus;
+import io.ashlar.replication.split.Layout;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.Region;
@@ -93,19 +94,36 @@ final class Invariants implements SimDisk.Observer {
                         lastEntries.put(log, replace.entries().getLast());
                     }
                 }
-                case StoreOp.DropGroup drop -> {
-                    lastEntries.remove(log);
-                    checkUnneeded(disk, drop.pg());
-                    dropped.add(log);
+                case StoreOp.DropGroup _ -> onDropped(disk, log);
+                case StoreOp.PutLayout put -> {
+                    if (Layout.decode(put.pg(), put.layout()).state() == Layout.State.ERASING) {
+                        onDropped(disk, log);
+                    }
                 }
                 case StoreOp.PutState put -> {
                     if (put.state().length() > NO_LEARN_STATE_BYTES) {
                         dropped.remove(log);
                     }
                 }
-                case StoreOp.Copy _, StoreOp.Lose _, StoreOp.Committed _, StoreOp.TrimLog _ -> {}
+                case StoreOp.Copy _,
+                        StoreOp.Lose _,
+                        StoreOp.Erase _,
+                        StoreOp.Committed _,
+                        StoreOp.TrimLog _ -> {}
             }
         }
+    }
+
+    @Override
+    public boolean isChild(PgId pg) {
+        Pool pool = cluster.log().newest().pools().get(pg.pool());
+        return pool != null && pg.index() >= pool.striping().initial();
+    }
+
+    private void onDropped(SimDisk disk, Log log) {
+        lastEntries.remove(log);
+        checkUnneeded(disk, log.pg());
+        dropped.add(log);
     }
 
     /** R7: no node drops a replica that the newest configuration includes. */

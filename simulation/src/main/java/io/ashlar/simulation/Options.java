@@ -152,6 +152,11 @@ public record Options(
             });
         }
 
+        /** With volumes of this many chunks. */
+        public Load ofChunks(int chunks) {
+            return changed(next -> next.chunksPerVolume = chunks);
+        }
+
         /** With the snapshot workload. */
         public Load photographed() {
             return changed(next -> next.snapshots = true);

@@ -11,6 +11,7 @@ import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.TreeSet;
 
 /** A random planner: it changes the groups' targets and preferred primaries at any time. */
 final class Replanner {
+    private static final int GROUPS_MAX = 8;
+
     private final SimulatedCluster cluster;
     private final SimRandom random;
 
@@ -39,6 +42,16 @@ final class Replanner {
         PgConfig group = pick();
         TreeSet<NodeId> targets = elsewhere(group);
         submit(group, new Placement(pick(targets), targets));
+    }
+
+    /** Doubles or quadruples the groups of a random pool, up to {@link #GROUPS_MAX}. */
+    void split() {
+        Pool pool = random.pick(List.copyOf(cluster.log().newest().pools().values()));
+        int groups = pool.pgCount() * (random.chance(0.8) ? 2 : 4);
+        if (groups <= GROUPS_MAX) {
+            Outcome outcome = cluster.log().applyNow(new Command.SplitPool(pool.id(), groups));
+            cluster.world().trace("pool %s is split into %d: %s", pool.name(), groups, outcome);
+        }
     }
 
     /** Moves a replica, and reverts that shortly after. */

@@ -399,6 +399,31 @@ public enum Scenario {
     FOUGHT_OVER(drawn -> rightsThatChange(drawn, drawn.load().foughtOver())),
     /** Two hosts that take turns write-protecting a volume, under the same faults. */
     KEPT(drawn -> rightsThatChange(drawn, drawn.load().kept())),
+    /** Splits, under the random faults and workloads of {@link #ANYTHING}. */
+    SPLITS(Scenario::splitting),
+    /** Splits of pools between which volumes with snapshots move. */
+    SPLITS_OF_CHANGED_POOLS(drawn -> {
+        Options changed = splitting(changedPools(drawn));
+        return changed.under(changed.load().photographed());
+    }),
+    /** Splits with writes that are acknowledged before their fsync, and power failures. */
+    SPLITS_OF_CACHED_WRITES(drawn -> splitting(CACHED_WRITES.options.apply(drawn))),
+    /** Splits of which some nodes learn late, while replicas move and members restart. */
+    BLIND_SPLITS(
+            drawn -> {
+                Options busy = hectic(drawn.on(4, 2, 1, 1));
+                return busy.under(busy.load().ofChunks(4))
+                        .with(
+                                FaultInjector.Settings.of(
+                                        3 * SimWorld.SECOND,
+                                        4 * SimWorld.SECOND,
+                                        FaultKind.SPLIT_BESIDE_BLIND_NODE,
+                                        FaultKind.MOVE_TARGETS,
+                                        FaultKind.PREFER_ANOTHER,
+                                        FaultKind.KILL))
+                        .with(late(drawn.log()));
+            },
+            Scenario::restless),
     /** A volume is moved from host to host, while views lag and writes are slow. */
     REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped()));
 
@@ -413,6 +438,9 @@ public enum Scenario {
 
     /** One in this many has QoS limits. */
     private static final int RUNS_PER_LIMITS = 4;
+
+    /** One in this many has splits. */
+    private static final int RUNS_PER_SPLITS = 7;
 
     private final UnaryOperator<Options> options;
     private final UnaryOperator<ReplicationSettings> settings;
@@ -434,17 +462,21 @@ public enum Scenario {
     /** The parameters of a seed's run. */
     public Options options(long seed) {
         Options drawn = options.apply(Options.random(seed));
-        boolean hasRivals = this == ANYTHING && seed % RUNS_PER_RIVALRY == 0;
-        if (this == ANYTHING && seed % RUNS_PER_PHOTOGRAPHER == 1) {
+        boolean isRandom = this == ANYTHING || this == SPLITS;
+        if (this == ANYTHING && seed % RUNS_PER_SPLITS == 3) {
+            drawn = splitting(drawn);
+        }
+        boolean hasRivals = isRandom && seed % RUNS_PER_RIVALRY == 0;
+        if (isRandom && seed % RUNS_PER_PHOTOGRAPHER == 1) {
             drawn = drawn.under(drawn.load().photographed());
         }
-        if (this == ANYTHING && seed % RUNS_PER_PHOTOGRAPHER == 2) {
+        if (isRandom && seed % RUNS_PER_PHOTOGRAPHER == 2) {
             drawn = drawn.withReaders();
         }
-        if (this == ANYTHING && seed % RUNS_PER_GRAFTER == 2) {
+        if (isRandom && seed % RUNS_PER_GRAFTER == 2) {
             drawn = drawn.under(drawn.load().grafted());
         }
-        if (this == ANYTHING && seed % RUNS_PER_LIMITS == 1) {
+        if (isRandom && seed % RUNS_PER_LIMITS == 1) {
             drawn = drawn.withLimits();
         }
         return hasRivals ? drawn.under(drawn.load().foughtOver()) : drawn;
@@ -453,6 +485,20 @@ public enum Scenario {
     /** The limits of its groups. */
     public ReplicationSettings settings(long seed) {
         return settings.apply(ReplicationProgram.settings(seed));
+    }
+
+    /** Adds splits to the faults, and enough chunks for the children to have some. */
+    private static Options splitting(Options drawn) {
+        FaultInjector.Settings faults = drawn.faults();
+        EnumSet<FaultKind> kinds = EnumSet.of(FaultKind.SPLIT, FaultKind.SPLIT_BESIDE_BLIND_NODE);
+        kinds.addAll(faults.kinds());
+        return drawn.under(drawn.load().ofChunks(4))
+                .with(
+                        new FaultInjector.Settings(
+                                kinds,
+                                faults.gapNanosMin(),
+                                faults.gapNanosMax(),
+                                faults.lengthNanosMax()));
     }
 
     private static Options rightsThatChange(Options drawn, Options.Load load) {

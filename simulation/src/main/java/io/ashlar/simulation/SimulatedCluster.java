@@ -13,6 +13,7 @@ import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -71,7 +72,7 @@ public final class SimulatedCluster
     private final SimControlLog log;
     private final Invariants invariants = new Invariants(this);
     private final FenceInvariants fences = new FenceInvariants(this);
-    private final Ledger ledger = new Ledger(invariants::onWriteDone);
+    private final Ledger ledger = new Ledger(invariants::onWriteDone, this::regroup);
     private final FaultInjector faults;
     private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
     private final Founding founding;
@@ -377,6 +378,11 @@ public final class SimulatedCluster
                 world.random().nextInt(2));
     }
 
+    private PgId regroup(PgId pg, long chunk) {
+        Pool pool = log.newest().pools().get(pg.pool());
+        return pool == null ? pg : pool.striping().regroup(pg, chunk);
+    }
+
     private void tellOfNewConfigurations(ControlState state) {
         for (PgConfig config : state.placementGroups().values()) {
             if (config.index() != state.index()) {
@@ -630,6 +636,11 @@ public final class SimulatedCluster
     @Override
     public void preferAnotherPrimary() {
         replanner.preferAnother();
+    }
+
+    @Override
+    public void split() {
+        replanner.split();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +93,7 @@ class DurabilityTest {
                                 : null;
         Sent first = front.send(new IoRequest.Flush(cached));
         world.run(200 * MILLI);
+        front.await(front.send(write(cached, false)));
         Sent second = front.send(new IoRequest.Flush(cached));
         world.run(200 * MILLI);
         assertThat(first.isAnswered() || second.isAnswered()).isFalse();
@@ -100,8 +102,32 @@ class DurabilityTest {
         front.await(second);
         assertThat(first.result).isEqualTo(IoResult.DONE);
         assertThat(second.result).isEqualTo(IoResult.DONE);
-        // the second came while the first was forced, which says nothing about what it covers
-        assertThat(forced()).hasSize(2 * FakeLog.PG_COUNT);
+        // The write came after the first flush began, so its group is fsynced again.
+        assertThat(forced()).hasSize(FakeLog.PG_COUNT + 1);
+    }
+
+    /** A parent may have answered after the split, for its own chunks alone. */
+    @Test
+    void aFlushDuringASplitIsRepeatedForTheNewGroups() {
+        Front front = Front.login(world, 1, "host");
+        world.storage.delay = r -> r instanceof PgRequest.Force ? 50 * MILLI : MILLI / 10;
+        Sent flush = front.send(new IoRequest.Flush(cached));
+        world.run(10 * MILLI);
+        world.log.split();
+        front.await(flush);
+        assertThat(Set.copyOf(forced())).hasSize(2 * FakeLog.PG_COUNT);
+    }
+
+    /** A pool may have thousands of groups. Only an owner's first flush needs all of them. */
+    @Test
+    void aLaterFlushVisitsOnlyTheGroupsThatWereWritten() {
+        Front front = Front.login(world, 1, "host");
+        front.await(front.send(new IoRequest.Flush(cached)));
+        front.await(front.send(new IoRequest.Flush(cached)));
+        assertThat(forced()).hasSize(FakeLog.PG_COUNT);
+        front.await(front.send(write(cached, false)));
+        front.await(front.send(new IoRequest.Flush(cached)));
+        assertThat(forced()).hasSize(FakeLog.PG_COUNT + 1);
     }
 
     /** A loss of power must not change what a snapshot shows. */

@@ -100,6 +100,16 @@ final class FakeLog {
         return id;
     }
 
+    /** Doubles the pool's groups. */
+    void split() {
+        ControlState state = newest();
+        Pool pool = state.pools().get(1);
+        history.add(
+                state.withPool(pool.with(pool.striping().withCount(2 * pool.pgCount())), List.of())
+                        .at(state.index() + 1));
+        world.nodes.values().forEach(node -> node.metadata.onAppended());
+    }
+
     /** From here on the volume acknowledges what is only cached. */
     void replicate(VolumeId volume) {
         VolumeRecord record = newest().volumes().get(volume);

@@ -54,6 +54,7 @@ import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -67,6 +68,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -441,6 +443,11 @@ public final class RocksDevice implements ChunkDevice {
             groups.addAll(records.groups());
             return groups;
         });
+    }
+
+    @Override
+    public Map<PgId, Payload> layouts() {
+        return blocking(records::layouts);
     }
 
     @Override

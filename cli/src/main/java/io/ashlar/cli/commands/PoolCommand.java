@@ -3,10 +3,12 @@ package io.ashlar.cli.commands;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.cli.client.ApiClient;
 import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.text.StatusText;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,6 +20,8 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "pool", description = "Create, show, change and delete pools of placement groups.")
 public final class PoolCommand {
     private static final String PATH = "/v1/pools";
+    private static final String IN_SYNC_MIN =
+            "Minimum number of in-sync replicas to accept writes; default: one less than --replicas, and at least 1.";
     private static final String COMPRESSION =
             "lz4: compressible data takes less disk space, often a third less; encrypted volumes"
                     + " do not compress. none: the default.";
@@ -27,8 +31,7 @@ public final class PoolCommand {
             description = {
                 "Create a pool, for volumes that need a different number of replicas, or"
                         + " compression.",
-                "Its placement groups are spread over all active nodes. The numbers of groups and"
-                        + " replicas cannot be changed later."
+                "Its placement groups are spread over all active nodes, and split as the cluster grows."
             })
     void create(
             @Mixin Connection connection,
@@ -38,18 +41,12 @@ public final class PoolCommand {
                             paramLabel = "N",
                             description = "Number of replicas; default 3.")
                     @Nullable Integer replicas,
-            @Option(
-                            names = "--in-sync-min",
-                            paramLabel = "N",
-                            description =
-                                    "Minimum number of in-sync replicas to accept writes;"
-                                            + " default: one less than --replicas, and at least"
-                                            + " 1.")
+            @Option(names = "--in-sync-min", paramLabel = "N", description = IN_SYNC_MIN)
                     @Nullable Integer inSyncMin,
             @Option(
                             names = "--groups",
                             paramLabel = "N",
-                            description = "Placement groups, a power of two; default 64.")
+                            description = "Placement groups at first, a power of two; default 64.")
                     @Nullable Integer groups,
             @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
                     @Nullable String compression) {
@@ -61,27 +58,56 @@ public final class PoolCommand {
     @Command(
             name = "set",
             description = {
-                "Set a pool's compression for future writes. Existing data is not rewritten, and"
-                        + " stays readable."
+                "Change a pool's compression, replicas or number of placement groups, online.",
+                "Compression applies to future writes; existing data stays readable. Replicas are added or removed in the background."
             })
     void set(
             @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "The pool.") String name,
+            @Option(names = "--compression", paramLabel = "lz4|none", description = COMPRESSION)
+                    @Nullable String compression,
+            @Option(names = "--replicas", paramLabel = "N", description = "Number of replicas.")
+                    @Nullable Integer replicas,
+            @Option(names = "--in-sync-min", paramLabel = "N", description = IN_SYNC_MIN)
+                    @Nullable Integer inSyncMin,
             @Option(
-                            names = "--compression",
-                            paramLabel = "lz4|none",
-                            required = true,
-                            description = COMPRESSION)
-                    String compression) {
-        JsonNode json =
-                connection
-                        .client()
-                        .change(
-                                "PUT",
-                                PATH + "/" + ApiClient.segment(name) + "/settings",
-                                new VolumeSchemas.PoolSettings(compression));
-        connection.print(
-                json, () -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class))));
+                            names = "--groups",
+                            paramLabel = "N",
+                            description =
+                                    "Split into this many placement groups, a power of two. This cannot be undone, and happens automatically as the cluster grows.")
+                    @Nullable Integer groups) {
+        var settings = new VolumeSchemas.PoolSettings(compression, groups, replicas, inSyncMin);
+        if (settings.equals(new VolumeSchemas.PoolSettings(null, null, null, null))) {
+            throw CliException.usage(
+                    "nothing to change; give --compression, --replicas, --in-sync-min or --groups");
+        }
+        String path = PATH + "/" + ApiClient.segment(name);
+        int present = replicas == null ? 0 : connection.client().get(path).path("replicas").asInt();
+        boolean deletes = replicas != null && replicas < present;
+        Function<JsonNode, String> text =
+                json -> StatusText.pools(List.of(Views.of(json, VolumeSchemas.Pool.class)));
+        if (deletes || confirmation.isDryRun()) {
+            String what =
+                    deletes
+                            ? "reduce pool "
+                                    + name
+                                    + " from "
+                                    + present
+                                    + " replicas to "
+                                    + replicas
+                            : "change pool " + name;
+            confirmation.change(
+                    connection,
+                    new Confirmation.Action(what, deletes),
+                    "PUT",
+                    path + "/settings",
+                    settings,
+                    text);
+        } else {
+            JsonNode json = connection.client().change("PUT", path + "/settings", settings);
+            connection.print(json, () -> text.apply(json));
+        }
     }
 
     @Command(

@@ -374,7 +374,7 @@ final class DevCluster {
         client().change(
                         "PUT",
                         "/v1/pools/default/settings",
-                        new VolumeSchemas.PoolSettings(compression));
+                        new VolumeSchemas.PoolSettings(compression, null, null, null));
     }
 
     /** Creates the volume {@code demo} if it is missing. */

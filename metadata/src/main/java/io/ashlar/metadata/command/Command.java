@@ -67,6 +67,23 @@ public sealed interface Command {
      */
     record SetVoters(int count) implements Version2 {}
 
+    /**
+     * Splits every group of a pool (docs/protocol.md, "Splits").
+     *
+     * @param groups the new number of groups: a higher power of two
+     */
+    record SplitPool(int pool, int groups) implements Version2 {}
+
+    /**
+     * Changes a pool's number of replicas; the planner then adds or removes them. A higher minimum
+     * would stop writes, so it takes effect only as far as every group has that many members. The
+     * control loop raises it to the rest with {@link RaiseInSyncMin}.
+     */
+    record SetReplicas(int pool, int replicas, int inSyncMin) implements Version2 {}
+
+    /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
+    record RaiseInSyncMin(int pool) implements Version2 {}
+
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}
 

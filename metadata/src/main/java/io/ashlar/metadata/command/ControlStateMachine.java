@@ -54,6 +54,9 @@ public final class ControlStateMachine {
             case Command.SetVoters c -> NodeRules.setVoters(step, c);
             case Command.CreatePool c -> PoolRules.create(step, c);
             case Command.CompressPool c -> PoolRules.compress(step, c);
+            case Command.SplitPool c -> SplitRules.split(step, c);
+            case Command.SetReplicas c -> ReplicaCountRules.set(step, c);
+            case Command.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
             case Command.DeletePool c -> PoolRules.delete(step, c);
             case Command.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case Command.RetargetGroup c -> PoolRules.retarget(step, c);

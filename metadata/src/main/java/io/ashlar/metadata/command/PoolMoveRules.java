@@ -55,7 +55,7 @@ final class PoolMoveRules {
         if (volume.pool() == pool.id()) {
             return step.rejected(Reason.INVALID, start + "is in pool " + pool.name() + " already");
         }
-        if (wanted.base() < 0 || wanted.base() >= pool.pgCount()) {
+        if (wanted.base() < 0 || wanted.base() >= pool.striping().initial()) {
             return step.rejected(
                     Reason.INVALID,
                     start + "cannot begin at group " + wanted.base() + " of pool " + pool.name());

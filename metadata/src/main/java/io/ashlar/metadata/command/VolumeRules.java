@@ -60,7 +60,7 @@ public final class VolumeRules {
                             + Names.quoted(command.pool())
                             + "; create it, or name another");
         }
-        if (command.base() < 0 || command.base() >= pool.get().pgCount()) {
+        if (command.base() < 0 || command.base() >= pool.get().striping().initial()) {
             return step.rejected(
                     Reason.INVALID,
                     "volume "
@@ -68,7 +68,7 @@ public final class VolumeRules {
                             + ": first placement group "
                             + command.base()
                             + " is not in 0.."
-                            + (pool.get().pgCount() - 1));
+                            + (pool.get().striping().initial() - 1));
         }
         refusal = badPlace(step, name, command.owner(), command.anyHostLun());
         if (refusal != null) {

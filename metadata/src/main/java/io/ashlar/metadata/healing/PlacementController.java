@@ -21,6 +21,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -66,7 +67,8 @@ public final class PlacementController {
      *
      * @param retargets new targets and preferred primaries
      * @param volumes new owners for the volumes of draining nodes
-     * @param jobs job starts and updates, and expiries of trashed volumes and copy points
+     * @param jobs changes of pools, job starts and updates, and expiries of trashed volumes and
+     *     copy points
      */
     public record Plan(
             List<Command.RetargetGroup> retargets,
@@ -98,12 +100,17 @@ public final class PlacementController {
         Links links = rules.has(Rule.LINKED_LEADS) ? known : Links.INTACT;
         Situation situation = situation(state, isReachable, nowNanos);
         Moves moves = new Moves(situation);
+        List<Command> commands = new ArrayList<>();
+        PoolChanges changes = new PoolChanges(situation);
         for (Pool pool : state.pools().values()) {
-            Planner.retarget(state, pool, situation.leaving(), situation.silent(), links)
-                    .forEach(moves::take);
+            Optional<Command> change = changes.next(pool);
+            change.ifPresent(commands::add);
+            if (!(change.orElse(null) instanceof Command.SplitPool)) { // smaller groups move less
+                Planner.retarget(state, pool, situation.leaving(), situation.silent(), links)
+                        .forEach(moves::take);
+            }
         }
-        List<Command> commands =
-                new ArrayList<>(JobController.step(situation, moves.uneven, votes, stamp));
+        commands.addAll(JobController.step(situation, moves.uneven, votes, stamp));
         if (!state.recovery().isOpen()) {
             commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
         }
@@ -163,11 +170,16 @@ public final class PlacementController {
             return record != null && record.adminState() == AdminState.DRAINING;
         }
 
-        /** Whether a replica moves although no node is leaving and no replica is missing. */
+        /**
+         * Whether a replica moves although no node is leaving, and no replica is missing or
+         * surplus.
+         */
         private boolean isForEvenness(PgConfig group, SortedSet<NodeId> wanted) {
             TreeSet<NodeId> given = new TreeSet<>(group.targets());
             given.removeAll(wanted);
-            return !given.isEmpty() && given.stream().noneMatch(situation.leaving()::contains);
+            return !given.isEmpty()
+                    && wanted.size() >= group.targets().size()
+                    && given.stream().noneMatch(situation.leaving()::contains);
         }
 
         void take(PgId pg, Placement wanted) {

@@ -64,11 +64,7 @@ public final class Planner {
      */
     public static SortedMap<PgId, Placement> retarget(
             ControlState state, Pool pool, Set<NodeId> leaving, Set<NodeId> holding, Links links) {
-        List<PgConfig> groups =
-                List.copyOf(
-                        state.placementGroups()
-                                .subMap(new PgId(pool.id(), 0), new PgId(pool.id() + 1, 0))
-                                .values());
+        List<PgConfig> groups = List.copyOf(state.groupsOf(pool.id()));
         TreeMap<NodeId, NodeRecord> known = new TreeMap<>(state.nodes());
         known.keySet().removeAll(leaving);
         TreeMap<NodeId, NodeRecord> open = open(known.values());
@@ -236,7 +232,11 @@ public final class Planner {
             List<SortedSet<NodeId>> targets,
             List<NodeId> primaries,
             TreeMap<NodeId, Integer> leads) {
+        int fewest = Collections.min(leads.values());
         for (NodeId from : leads.keySet()) {
+            if (leads.getOrDefault(from, 0) < fewest + 2) {
+                continue;
+            }
             // Breadth-first search over "is primary of a group that has the other as a target".
             TreeMap<NodeId, Integer> groupThatReached = new TreeMap<>();
             List<NodeId> reached = new ArrayList<>(List.of(from));

@@ -4,6 +4,7 @@ import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.NodeRecord;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -54,14 +55,23 @@ public final class Slots {
             TreeSet<String> domains = new TreeSet<>();
             for (NodeId node : group) {
                 NodeRecord record = known.get(node);
-                if (record != null
-                        && kept.size() < Math.max(this.replicas, 1)
-                        && domains.add(record.failureDomain())) {
+                if (record != null && domains.add(record.failureDomain())) {
                     kept.add(node);
                     loads.merge(node, 1, Integer::sum);
                 }
             }
             targets.add(kept);
+        }
+        targets.forEach(this::dropSurplus);
+    }
+
+    /** Removes targets beyond the number of replicas, from the nodes furthest above their quota. */
+    private void dropSurplus(TreeSet<NodeId> group) {
+        while (group.size() > Math.max(replicas, 1)) {
+            NodeId fullest =
+                    Collections.min(group.descendingSet(), Comparator.comparingInt(this::room));
+            group.remove(fullest);
+            loads.merge(fullest, -1, Integer::sum);
         }
     }
 

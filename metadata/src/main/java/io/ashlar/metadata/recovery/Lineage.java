@@ -143,7 +143,8 @@ public final class Lineage {
                 start.sequence(),
                 start.sequence(),
                 true,
-                replica.layers());
+                replica.layers(),
+                replica.groupCount());
     }
 
     /** Whether the history that leads to a state has anything that the other one's lacks. */

@@ -77,7 +77,8 @@ public final class RecoveryPlan {
     private RecoveryPlan(
             SavedState saved, List<Survey> surveys, List<Recovery> abandoned, long nowMillis) {
         this.saved = saved;
-        this.old = saved.state();
+        this.old = StoredSplits.splitState(saved.state(), surveys);
+        this.isOutdated = !old.pools().equals(saved.state().pools());
         this.surveys = List.copyOf(surveys);
         Recovery before = old.recovery();
         for (Recovery unused : abandoned) {
@@ -90,7 +91,7 @@ public final class RecoveryPlan {
                         nowMillis,
                         former.history().mapToLong(Recovery::generation).max().orElse(0) + 1);
         for (Survey survey : surveys) {
-            survey.replicas()
+            StoredSplits.splitReplicas(survey.replicas(), old)
                     .forEach(replica ->
                             found.computeIfAbsent(replica.group(), _ -> new ArrayList<>())
                                     .add(new Found(survey.node().id(), replica)));
@@ -248,8 +249,7 @@ public final class RecoveryPlan {
     private boolean mayLieIn(VolumeRecord volume, PgId group) {
         return volume.pool() == group.pool()
                 && (!old.volumes().containsKey(volume.id())
-                        || Math.floorMod(
-                                        group.index() - volume.base(), pool(group.pool()).pgCount())
+                        || pool(group.pool()).striping().firstChunk(volume.base(), group.index())
                                 < volume.chunkCountOfAll());
     }
 

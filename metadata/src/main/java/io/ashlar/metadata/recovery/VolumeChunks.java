@@ -14,7 +14,7 @@ final class VolumeChunks {
      * Where a volume's chunks are placed. Each move draws a new base, so a volume that has returned
      * to its pool is usually at another location than before.
      *
-     * @param base the placement group of chunk 0; 0 if the pool is unknown
+     * @param base as in {@link VolumeRecord}; 0 if the pool is unknown
      */
     record Location(int pool, int base) implements Comparable<Location> {
         static Location of(VolumeRecord volume) {
@@ -23,9 +23,9 @@ final class VolumeChunks {
 
         static Location of(PgId group, Survey.Layer layer, ControlState state) {
             Pool pool = state.pools().get(group.pool());
-            int groups = pool == null ? 1 : pool.pgCount();
             return new Location(
-                    group.pool(), Math.floorMod(group.index() - layer.lastChunk(), groups));
+                    group.pool(),
+                    pool == null ? 0 : pool.striping().baseOf(group.index(), layer.lastChunk()));
         }
 
         @Override

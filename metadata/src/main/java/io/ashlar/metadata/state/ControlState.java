@@ -197,6 +197,11 @@ public record ControlState(
         return next.done();
     }
 
+    /** A pool's groups, in the order of their indexes. */
+    public Collection<PgConfig> groupsOf(int pool) {
+        return placementGroups.subMap(new PgId(pool, 0), new PgId(pool + 1, 0)).values();
+    }
+
     public ControlState withPool(Pool pool, Collection<PgConfig> groups) {
         TreeMap<PgId, PgConfig> all = new TreeMap<>(placementGroups);
         groups.forEach(group -> all.put(group.id(), group));

@@ -84,6 +84,21 @@ public final class GroupSet {
         return new GroupSet(left);
     }
 
+    /** Adds the groups that are split off those of a pool. */
+    public GroupSet split(int pool, int fromCount, int toCount) {
+        BitSet present = pools.get(pool);
+        if (present == null) {
+            return this;
+        }
+        BitSet bits = new BitSet();
+        for (int index = 0; index < toCount; index++) {
+            bits.set(index, present.get(index % fromCount));
+        }
+        TreeMap<Integer, BitSet> all = new TreeMap<>(pools);
+        all.put(pool, bits);
+        return new GroupSet(all);
+    }
+
     public GroupSet without(PgId pg) {
         BitSet present = pools.get(pg.pool());
         if (present == null || !contains(pg)) {

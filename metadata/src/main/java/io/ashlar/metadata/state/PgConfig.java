@@ -45,6 +45,15 @@ public record PgConfig(
         return member != null && member.incarnation() == process.incarnation();
     }
 
+    /**
+     * The configuration of this group, or of one that is split off it, after a split: the same
+     * members in a new term. Learners start again, since the targets' index changes.
+     */
+    public PgConfig afterSplit(PgId group, long at) {
+        return new PgConfig(
+                group, epoch + 1, epoch + 1, primary, members, preferred, targets, at, at);
+    }
+
     /** The planned placement. */
     public Placement placement() {
         return new Placement(preferred, targets);

@@ -86,7 +86,11 @@ public record Recovery(
     }
 
     private boolean leftOut(Survey.Replica replica) {
-        Position position = positions.get(replica.group());
+        PgId group = replica.group();
+        while (!positions.containsKey(group) && group.index() > 0) {
+            group = group.parent(); // the recovery did not know of the split
+        }
+        Position position = positions.get(group);
         if (position != null) {
             return replica.epoch() < epoch && position.isBehind(replica);
         }

@@ -39,6 +39,7 @@ public record Survey(
      * @param epoch of the last entry of its log, 0 if there is none
      * @param sequence of that entry
      * @param isLearning whether it was catching up, so that it lacks blocks which its log names
+     * @param groupCount of the pool when it was created or last split; 0 before the first split
      */
     public record Replica(
             PgId group,
@@ -47,9 +48,28 @@ public record Survey(
             long sequence,
             long committed,
             boolean isLearning,
-            List<Layer> layers) {
+            List<Layer> layers,
+            int groupCount) {
         public Replica {
             layers = List.copyOf(layers);
+        }
+
+        /** A replica in a pool that has never been split. */
+        public Replica(
+                PgId group,
+                DeviceId device,
+                long epoch,
+                long sequence,
+                long committed,
+                boolean isLearning,
+                List<Layer> layers) {
+            this(group, device, epoch, sequence, committed, isLearning, layers, 0);
+        }
+
+        /** What this replica, or a child of it, is after a split. */
+        public Replica as(PgId other, int count) {
+            return new Replica(
+                    other, device, epoch, sequence, committed, isLearning, layers, count);
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes its size, a multiple of 4096
  * @param chunkBytes the unit of placement, a power of two
  * @param logicalBlockBytes 512 or 4096
- * @param base the placement group of chunk 0
+ * @param base selects the placement group of chunk 0; see {@link io.ashlar.common.Striping}
  * @param layers its layers and snapshots
  * @param identity what NAA, EUI-64 and serial are made of
  * @param owner the process that admits I/O
@@ -58,7 +58,7 @@ public record VolumeRecord(
 
     /** The placement group of a chunk: consecutive chunks fall on consecutive groups. */
     public PgId placementGroup(long chunk, Pool pool) {
-        return new PgId(pool.id(), (int) ((base + chunk) & (pool.pgCount() - 1)));
+        return new PgId(pool.id(), pool.striping().groupOf(base, chunk));
     }
 
     /** The newest layer; only this one is written. */

@@ -2,7 +2,9 @@ package io.ashlar.metadata.wire;
 
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.Wire;
+import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.wire.frozen.Fields;
@@ -21,6 +23,7 @@ import java.util.Optional;
  *          isBackupOutdated, 1; replicas, 4; then for each:
  *            group, 8; device, 16; epoch, 8; sequence, 8; committed, 8; isLearning, 1; layers, 4;
  *            then for each: volume, 8; layer, 8; lastChunk, 8
+ *          since version 2, which only a node with split groups writes: each replica's groupCount, 4
  * </pre>
  */
 public final class BackupCodec {
@@ -30,7 +33,7 @@ public final class BackupCodec {
     private static final Frame BACKUP =
             new Frame(Frame.magic("ASHB"), "backup of the control state", 1, 1, BODY_BYTES_MAX);
     private static final Frame SURVEY =
-            new Frame(Frame.magic("ASHV"), "survey of a node", 1, 1, BODY_BYTES_MAX);
+            new Frame(Frame.magic("ASHV"), "survey of a node", 1, 2, BODY_BYTES_MAX);
     private static final int REPLICA_BYTES_MIN = 49;
     private static final int LAYER_BYTES = 24;
 
@@ -67,8 +70,10 @@ public final class BackupCodec {
     }
 
     public static void write(ByteBuf out, Survey survey) {
+        boolean hasSplits = survey.replicas().stream().anyMatch(each -> each.groupCount() > 0);
         SURVEY.write(
                 out,
+                hasSplits ? 2 : 1,
                 body -> {
                     Wire.writeUuid(body, survey.cluster());
                     Fields.writeNodeRecord(body, survey.node());
@@ -79,6 +84,9 @@ public final class BackupCodec {
                     }
                     body.writeBoolean(survey.isBackupOutdated()).writeInt(survey.replicas().size());
                     survey.replicas().forEach(replica -> write(body, replica));
+                    if (hasSplits) {
+                        survey.replicas().forEach(replica -> body.writeInt(replica.groupCount()));
+                    }
                 });
     }
 
@@ -100,7 +108,7 @@ public final class BackupCodec {
     public static Survey readSurvey(ByteBuf in) {
         return SURVEY.read(
                 in,
-                body ->
+                (body, version) ->
                         new Survey(
                                 Wire.readUuid(body),
                                 Fields.readNodeRecord(body),
@@ -108,14 +116,14 @@ public final class BackupCodec {
                                 readOptional(body),
                                 readOptional(body),
                                 Wire.readBoolean(body),
-                                readReplicas(body)));
+                                readReplicas(body, version)));
     }
 
     private static Optional<StateBackup> readOptional(ByteBuf in) {
         return Wire.readBoolean(in) ? Optional.of(readBackup(in)) : Optional.empty();
     }
 
-    private static List<Survey.Replica> readReplicas(ByteBuf in) {
+    private static List<Survey.Replica> readReplicas(ByteBuf in, int version) {
         List<Survey.Replica> replicas = new ArrayList<>();
         for (int i = Wire.readCount(in, Integer.MAX_VALUE, REPLICA_BYTES_MIN); i > 0; i--) {
             replicas.add(
@@ -128,7 +136,18 @@ public final class BackupCodec {
                             Wire.readBoolean(in),
                             readLayers(in)));
         }
+        if (version > 1) {
+            replicas.replaceAll(replica -> replica.as(replica.group(), readGroupCount(in)));
+        }
         return replicas;
+    }
+
+    private static int readGroupCount(ByteBuf in) {
+        int count = Wire.readInt(in);
+        if (count < 0 || count > Limits.GROUPS_PER_POOL_MAX || Integer.bitCount(count) > 1) {
+            throw new WireFormatException("a replica of a pool with " + count + " groups");
+        }
+        return count;
     }
 
     private static List<Survey.Layer> readLayers(ByteBuf in) {

@@ -30,6 +30,15 @@ public final class ProtoCommandCodec {
             case Command.RevokeTokenTree(var name, var spared) ->
                     message.getRevokeTokenTreeBuilder().setName(name).setSpared(spared);
             case Command.SetVoters(int count) -> message.getSetVotersBuilder().setCount(count);
+            case Command.SplitPool(int pool, int groups) ->
+                    message.getSplitPoolBuilder().setPool(pool).setGroups(groups);
+            case Command.SetReplicas(int pool, int replicas, int inSyncMin) ->
+                    message.getSetReplicasBuilder()
+                            .setPool(pool)
+                            .setReplicas(replicas)
+                            .setInSyncMin(inSyncMin);
+            case Command.RaiseInSyncMin(int pool) ->
+                    message.getRaiseInSyncMinBuilder().setPool(pool);
         }
         return message.build();
     }
@@ -43,6 +52,16 @@ public final class ProtoCommandCodec {
                             message.getRevokeTokenTree().getName(),
                             message.getRevokeTokenTree().getSpared());
             case SET_VOTERS -> new Command.SetVoters(message.getSetVoters().getCount());
+            case SPLIT_POOL ->
+                    new Command.SplitPool(
+                            message.getSplitPool().getPool(), message.getSplitPool().getGroups());
+            case SET_REPLICAS ->
+                    new Command.SetReplicas(
+                            message.getSetReplicas().getPool(),
+                            message.getSetReplicas().getReplicas(),
+                            message.getSetReplicas().getInSyncMin());
+            case RAISE_IN_SYNC_MIN ->
+                    new Command.RaiseInSyncMin(message.getRaiseInSyncMin().getPool());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -1,10 +1,12 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.Striping;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
@@ -32,6 +34,14 @@ public final class ProtoStateCodec {
             }
         }
         message.setVoters(state.administration().voters());
+        for (Pool pool : state.pools().values()) {
+            if (pool.striping().isSplit() || pool.inSyncMinWanted() != pool.inSyncMin()) {
+                message.addPoolChangesBuilder()
+                        .setPool(pool.id())
+                        .setInitialGroups(pool.striping().initial())
+                        .setInSyncMinWanted(pool.inSyncMinWanted());
+            }
+        }
         return message.build();
     }
 
@@ -43,7 +53,21 @@ public final class ProtoStateCodec {
             throw new WireFormatException(message.getVoters() + " voters");
         }
         state = state.withAdministration(state.administration().withVoters(message.getVoters()));
+        for (Proto.PoolChanges changes : message.getPoolChangesList()) {
+            state = state.withPool(changed(state, changes), List.of());
+        }
         return state;
+    }
+
+    private static Pool changed(ControlState state, Proto.PoolChanges changes) {
+        Pool pool = state.pools().get(changes.getPool());
+        int wanted = changes.getInSyncMinWanted();
+        if (pool == null || wanted < pool.inSyncMin() || wanted > pool.replicas()) {
+            throw new WireFormatException(
+                    "a minimum of " + wanted + " replicas for pool " + changes.getPool());
+        }
+        return pool.with(new Striping(changes.getInitialGroups(), pool.pgCount()))
+                .withReplicas(pool.replicas(), pool.inSyncMin(), wanted);
     }
 
     private static Access withCreators(Access access, List<Proto.TokenCreator> creators) {

@@ -183,6 +183,10 @@ class GoldenFilesTest {
         }
         assertThat(BackupCodec.readSurvey(out)).isEqualTo(survey);
         assertThat(BackupCodec.readSurvey(file("survey-v1"))).isEqualTo(survey);
+
+        Survey afterSplit = survey.withReplicas(List.of(replica.as(replica.group(), 128)));
+        BackupCodec.write(out, afterSplit);
+        golden("survey-v2", out, BackupCodec::readSurvey, afterSplit);
     }
 
     @Test

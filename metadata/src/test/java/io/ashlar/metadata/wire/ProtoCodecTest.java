@@ -33,7 +33,10 @@ class ProtoCodecTest {
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
                             "a".repeat(64)),
                     new Command.RevokeTokenTree("alice", "bob"),
-                    new Command.SetVoters(5));
+                    new Command.SetVoters(5),
+                    new Command.SplitPool(1, 256),
+                    new Command.SetReplicas(1, 4, 3),
+                    new Command.RaiseInSyncMin(1));
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();

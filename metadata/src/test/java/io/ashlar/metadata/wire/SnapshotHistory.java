@@ -32,6 +32,7 @@ import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Role;
@@ -458,10 +459,24 @@ final class SnapshotHistory {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(2));
         state = state.withAdministration(state.administration().withVoters(3));
+        state = withSplitPool(state);
         var token = new ApiToken("child", Role.VIEWER, "d".repeat(64), 1500, 0, "ci");
         return after(
                 new Snapshot(state, snapshot.sessions()),
                 new Command.IssueToken(token, "c".repeat(64)));
+    }
+
+    private static ControlState withSplitPool(ControlState state) {
+        Pool pool = state.pools().firstEntry().getValue();
+        ControlState split =
+                after(
+                                new Snapshot(
+                                        state.withRecovery(Recovery.NONE),
+                                        new SessionImage(0, new TreeMap<>())),
+                                new Command.SplitPool(pool.id(), 2 * pool.pgCount()),
+                                new Command.SetReplicas(pool.id(), 5, 5))
+                        .state();
+        return split.withRecovery(state.recovery());
     }
 
     private static Snapshot withRecovery(Snapshot snapshot) {

@@ -28,6 +28,8 @@ final class RequiredRole {
                     Command.SetNodeKey _,
                     Command.CreatePool _,
                     Command.CompressPool _,
+                    Command.SplitPool _,
+                    Command.SetReplicas _,
                     Command.DeletePool _,
                     Command.ChangeSettings _,
                     Command.SetVoters _,

@@ -11,6 +11,7 @@ import io.ashlar.metadata.MetadataConfig;
 import io.ashlar.metadata.engine.EngineException;
 import io.ashlar.metadata.engine.Voter;
 import io.ashlar.metadata.recovery.Lineage;
+import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.AuditEntry;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.StateBackup;
@@ -178,7 +179,7 @@ public final class ControlPlaneStart {
         if (generation > 0) {
             // Asked again: a leader that has changed its configuration has applied its whole log.
             ControlState state = repair.stateOf(generation, leader);
-            devices.forEach(device -> new StoredReplicas(device).promoteLearners(state));
+            devices.forEach(device -> new StoredReplicas(device).adopt(state));
         }
         return voters;
     }
@@ -187,7 +188,8 @@ public final class ControlPlaneStart {
     private void refuseNewerData(ControlState recovered) {
         List<PgId> newer =
                 devices.stream()
-                        .flatMap(device -> new StoredReplicas(device).logs().stream())
+                        .map(device -> new StoredReplicas(device).logs())
+                        .flatMap(logs -> StoredSplits.splitReplicas(logs, recovered).stream())
                         .filter(recovered.recovery()::lacksWritesOf)
                         .map(Survey.Replica::group)
                         .toList();

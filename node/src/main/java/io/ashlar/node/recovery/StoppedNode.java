@@ -157,7 +157,7 @@ public final class StoppedNode implements AutoCloseable {
         } catch (IOException e) {
             throw files.failure(e);
         }
-        devices.forEach(device -> new StoredReplicas(device).promoteLearners(state));
+        devices.forEach(device -> new StoredReplicas(device).adopt(state));
     }
 
     private ControlPlaneRepair repair(Path raft) {

@@ -362,9 +362,11 @@ paths:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: setPool
       tags: [pools]
-      summary: Set a pool's compression for future writes.
+      summary: Change a pool's compression, replicas or number of placement groups.
       description: >-
-        Existing data is not rewritten, and stays readable. Encrypted volumes do not compress.
+        Absent settings are unchanged. Compression applies to future writes; encrypted volumes do not compress.
+        Replicas are added or removed in the background. Groups are split automatically as the cluster grows, and
+        cannot be merged.
       x-ashlar-role: admin
       x-ashlar-verbs: [pool set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PoolSettings'}}}}
@@ -2311,6 +2313,7 @@ components:
         placementGroups: {type: integer}
         replicas: {type: integer}
         inSyncMin: {type: integer, description: A group with fewer in-sync replicas accepts no writes}
+        inSyncMinWanted: {type: [integer, 'null'], description: A higher minimum that applies once every group has that many replicas}
         compression: {type: string, enum: [none, lz4], description: Applies to future writes}
         volumes: {type: integer}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
@@ -2417,6 +2420,9 @@ components:
       additionalProperties: false
       properties:
         compression: {type: [string, 'null'], description: 'lz4 or none'}
+        placementGroups: {type: [integer, 'null'], description: 'A higher power of two, up to 16384'}
+        replicas: {type: [integer, 'null'], description: '1 to 5, and at most the number of failure domains'}
+        inSyncMin: {type: [integer, 'null'], description: 'Default beside replicas: one less than that, and at least 1'}
     Group:
       type: object
       required: [id, health, epoch, primary, members, targets]

@@ -95,7 +95,7 @@ final class RecoveredGroupsTest {
                             List.of(survey),
                             1);
             assertThat(plan.groupsWithLoss()).containsExactly(OneNode.GROUP);
-            stored.promoteLearners(plan.state());
+            stored.adopt(plan.state());
             assertThat(device.load(OneNode.GROUP).log())
                     .as("no learner may match it")
                     .singleElement()

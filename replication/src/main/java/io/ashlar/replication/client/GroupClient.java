@@ -6,6 +6,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PeerTransport.Lane;
@@ -30,7 +31,9 @@ final class GroupClient implements BlockGroups {
     private static final long RETRY_NANOS = 50_000_000L;
 
     private static final class Outstanding {
-        final PgRequest request;
+        /** Replaced when a split gives its chunk to another group. */
+        volatile PgRequest request;
+
         final Shard shard;
         final Consumer<PgReply> done;
         long id;
@@ -108,6 +111,11 @@ final class GroupClient implements BlockGroups {
     private void send(Outstanding item) {
         item.mayHaveRun |= item.sentTo != null;
         item.sentTo = null;
+        Pool pool = view.pools().get(item.request.pg().pool());
+        if (pool != null
+                && (pool.striping().isSplit() || item.request.pg().index() >= pool.pgCount())) {
+            item.request = item.request.regrouped(pool.striping());
+        }
         PgConfig config = view.placementGroups().get(item.request.pg());
         Member primary = config == null ? null : config.members().get(config.primary());
         if (config != null && primary != null) {

@@ -32,6 +32,7 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.wire.ForwardMessage;
 import io.ashlar.replication.wire.GroupMessage;
+import io.ashlar.replication.wire.ReconcileAfterSplit;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +101,7 @@ public final class PlacementGroup {
         this.follower =
                 new Follower(context, environment, shard, replica, this::epoch, this::mayAnswer);
         this.membership = new Membership(context, environment);
-        this.removal = new ReplicaRemoval(id, environment, shard, replica, follower);
+        this.removal = new ReplicaRemoval(context, environment, shard, replica, follower);
         this.resignation = new Resignation(id, environment, replica);
         this.localReads = new LocalReads(context, environment, replica, follower);
         this.scrubRecord =
@@ -231,18 +232,16 @@ public final class PlacementGroup {
         }
         PgConfig next = newer.placementGroups().get(id);
         if (next != null && !next.equals(config)) {
+            boolean isFirst = config == null;
             boolean changed = config == null || next.epoch() > config.epoch();
             config = next;
             if (changed) {
-                onConfig(next);
+                onConfig(next, isFirst);
             } else if (primary != null) {
                 primary.onPlacement(next);
             }
         } else if (config != null && newer.isPoolDeleted(id.pool())) {
-            config = null;
-            closePrimary();
-            follower.stop();
-            proposals.endAll();
+            close();
         }
         settleProposals();
         if (primary != null) {
@@ -250,7 +249,28 @@ public final class PlacementGroup {
         }
     }
 
-    private void onConfig(PgConfig next) {
+    /**
+     * Whether the pool has been split since this instance was created, which must then be closed.
+     */
+    public boolean isSplitIn(ControlState state) {
+        return context.isSplitIn(state);
+    }
+
+    /** The pool's number of groups when this instance was created. */
+    public int groupCount() {
+        return context.groupCount();
+    }
+
+    /** Ends this process's role. Nothing more is written to the replica or answered from it. */
+    public void close() {
+        config = null;
+        closePrimary();
+        follower.stop();
+        proposals.endAll();
+        localReads.close();
+    }
+
+    private void onConfig(PgConfig next, boolean isFirst) {
         long formerSinceNanos = configSinceNanos;
         configSinceNanos = environment.clock().nanos();
         boolean promisedMore = epoch > next.epoch();
@@ -260,6 +280,9 @@ public final class PlacementGroup {
                     "the replica is on "
                             + replica.device().id()
                             + ", but the configuration names another device");
+        }
+        if (isFirst) {
+            replica.device().failure().ifPresent(this::leave);
         }
         if (resignation.isInProgress() && environment.rules().has(Rule.RESIGN_CLOSES)) {
             closePrimary();
@@ -461,6 +484,7 @@ public final class PlacementGroup {
 
     private void join(PgConfig current, long now) {
         if (follower.isLearning(now)
+                || replica.isDropping()
                 || now - joinedNanos < environment.settings().joinNanos()
                 || !recoverReplica()) {
             return;
@@ -525,6 +549,11 @@ public final class PlacementGroup {
             case GroupMessage.ReconcileRequest request -> {
                 if (acceptsEpoch(request.epoch(), -1)) {
                     follower.onReconcileRequest(from, request);
+                }
+            }
+            case ReconcileAfterSplit(int groupCount, var request) -> {
+                if (groupCount == context.groupCount()) {
+                    onMessage(from, request);
                 }
             }
             case GroupMessage.LearnStart start -> {

@@ -7,6 +7,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.group.backup.Follower;
+import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ final class ReplicaRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRemoval.class);
 
     private final PgId pg;
+    private final GroupContext group;
     private final GroupEnvironment environment;
     private final Shard shard;
     private final Replica replica;
@@ -34,12 +36,13 @@ final class ReplicaRemoval {
     private long requestedNanos;
 
     ReplicaRemoval(
-            PgId pg,
+            GroupContext group,
             GroupEnvironment environment,
             Shard shard,
             Replica replica,
             Follower follower) {
-        this.pg = pg;
+        this.pg = group.id();
+        this.group = group;
         this.environment = environment;
         this.shard = shard;
         this.replica = replica;
@@ -96,6 +99,9 @@ final class ReplicaRemoval {
         }
         if (state.isPoolDeleted(pg.pool())) {
             return true;
+        }
+        if (group.isSplitIn(state)) {
+            return false; // this instance is closed; the next one decides
         }
         return config != null
                 && pool != null

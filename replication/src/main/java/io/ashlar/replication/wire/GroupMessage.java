@@ -36,6 +36,7 @@ public sealed interface GroupMessage extends PeerMessage
                 GroupMessage.Recall,
                 GroupMessage.Returned,
                 ForwardMessage,
+                ReconcileAfterSplit,
                 ScrubMessage {
     int FIRST_TYPE = 0x0101;
     int LAST_TYPE = ScrubMessage.LAST_TYPE;
@@ -737,6 +738,7 @@ public sealed interface GroupMessage extends PeerMessage
             case ForwardMessage.PrepareByReference.TYPE ->
                     ForwardMessage.PrepareByReference.decode(in);
             case ForwardMessage.DataMissing.TYPE -> ForwardMessage.DataMissing.decode(in);
+            case ReconcileAfterSplit.TYPE -> ReconcileAfterSplit.decode(in);
             default -> ScrubMessage.decode(type, in);
         };
     }

@@ -154,7 +154,8 @@ class MessageCodecTest {
                 response(new PgReply.OutOfSpace()),
                 response(new PgReply.Damaged("piece 3")),
                 response(new PgReply.Refused("gone")),
-                new RequestMessage.GroupResponse(7, 1, 2, Optional.empty()));
+                new RequestMessage.GroupResponse(7, 1, 2, Optional.empty()),
+                new ReconcileAfterSplit(128, new GroupMessage.ReconcileRequest(PG, 5, 5, 7, 98)));
     }
 
     private static PeerMessage response(PgReply reply) {

@@ -278,7 +278,17 @@ public final class Mutants {
                             PgRules.Rule.LEARN_TARGETS,
                             "a learner that was no target for a moment becomes a member",
                             Scenario.FLICKERING_TARGETS,
-                            100));
+                            100),
+                    Mutant.of(
+                            PgRules.Rule.SPLIT_BEFORE_PROMISE,
+                            "a member follows a term after a split with a replica from before it",
+                            Scenario.BLIND_SPLITS,
+                            200),
+                    Mutant.of(
+                            PgRules.Rule.SPLIT_BEFORE_CHILD,
+                            "a group is opened empty, while its parent's replica has its chunks",
+                            Scenario.BLIND_SPLITS,
+                            20));
 
     private static final List<Mutant> DAMAGE =
             List.of(

@@ -200,12 +200,18 @@ public final class CloneWorkload {
             return;
         }
         var plain =
-                new Command.CreateVolume(name(), pool, chunkBytes, chunkBytes, 512, 0, owner, -1);
+                new Command.CreateVolume(
+                        name(), pool, chunkBytes, chunkBytes, 512, base(), owner, -1);
         Command create =
                 names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
         if (ground.submit(create) instanceof Outcome.Applied applied) {
             volumes.add(new Volume(new VolumeId(applied.value()), new long[REGIONS]));
         }
+    }
+
+    /** Not 0 if there is a choice, since chunk 0 of base 0 stays in group 0 at every split. */
+    private int base() {
+        return ground.newest().poolNamed(pool).orElseThrow().striping().initial() - 1;
     }
 
     private String name() {

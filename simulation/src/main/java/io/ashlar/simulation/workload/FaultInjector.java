@@ -258,6 +258,14 @@ public final class FaultInjector {
             case RESTART_AT_ONCE -> restartAtOnce(node);
             case PREFER_ANOTHER -> target.preferAnotherPrimary();
             case MOVE_TARGETS -> target.moveTargets();
+            case SPLIT -> target.split();
+            case SPLIT_BESIDE_BLIND_NODE -> {
+                if (target.isUp(node)) {
+                    target.freezeView(node, length());
+                }
+                target.split();
+                target.moveTargets();
+            }
             case FLICKER_TARGETS ->
                     target.moveTargetsAndBack(
                             random.skewed(SimWorld.MILLI, 3_000 * SimWorld.MILLI));

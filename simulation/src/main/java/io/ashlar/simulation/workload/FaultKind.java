@@ -85,6 +85,10 @@ public enum FaultKind {
     RESTART_WITH_NEW_MEMBER(OFTEN),
     /** A node is drained, for a while. */
     DRAIN(OFTEN),
+    /** A pool's number of groups is doubled or quadrupled. */
+    SPLIT(Frequency.ON_REQUEST),
+    /** A pool is split while a node's view is frozen, and the parents then leave that node. */
+    SPLIT_BESIDE_BLIND_NODE(Frequency.ON_REQUEST),
     /** A disk is repeatedly full for a moment. */
     FLICKER_ROOM(Frequency.ON_REQUEST),
     /** A disk hangs for a while, without an error. */

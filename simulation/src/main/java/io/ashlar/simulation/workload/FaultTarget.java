@@ -64,6 +64,9 @@ public interface FaultTarget {
     /** Moves a replica, and reverts that shortly after. */
     void moveTargetsAndBack(long afterNanos);
 
+    /** Splits the groups of a random pool, unless it has many. */
+    void split();
+
     /** Drains the node. */
     void drain(NodeId node);
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,9 @@ public final class Ledger {
         }
     }
 
+    /** The group that has a chunk now, given the one in a sender's view. */
+    private final BiFunction<PgId, Long, PgId> regroup;
+
     private final History history = new History();
     private final Map<Place, List<Request>> open = new HashMap<>();
     private final Map<Place, Long> installed = new HashMap<>();
@@ -72,7 +76,8 @@ public final class Ledger {
     /**
      * @param onWriteDone called for every register of an acknowledged write, at that instant
      */
-    public Ledger(BiConsumer<Region, Operation> onWriteDone) {
+    public Ledger(BiConsumer<Region, Operation> onWriteDone, BiFunction<PgId, Long, PgId> regroup) {
+        this.regroup = regroup;
         this.onWriteDone = onWriteDone;
     }
 
@@ -127,7 +132,8 @@ public final class Ledger {
 
     Request begin(
             PgId pg, long accessEpoch, List<Region> parts, boolean write, long value, String note) {
-        Place place = new Place(parts.getFirst().volume(), pg);
+        Region first = parts.getFirst();
+        Place place = new Place(first.volume(), regroup.apply(pg, first.chunk()));
         List<Operation> operations = begin(parts, write, value, note);
         boolean late = accessEpoch < installed.getOrDefault(place, 0L);
         Request request = new Request(place, accessEpoch, write, late, operations);

@@ -111,7 +111,7 @@ public final class PoolChanger {
                         .toList();
         if (!others.isEmpty()) {
             Pool to = random.pick(others);
-            MovePool move = MovePool.to(volume, to.id(), random.nextInt(to.pgCount()));
+            MovePool move = MovePool.to(volume, to.id(), random.nextInt(to.striping().initial()));
             world.trace(
                     "%s to pool %s: %s",
                     volume, to.name(), submit.apply(new Command.StartJob(move, STAMP)));

@@ -78,6 +78,7 @@ public final class SimulatedOwner {
     private final SimProcess process;
     private final SimShard shard;
     private final BlockGroups groups;
+    private final MetadataClient metadata;
     private final Ledger ledger;
     private final Settings settings;
     private final SimRandom random;
@@ -99,6 +100,7 @@ public final class SimulatedOwner {
         this.process = process;
         this.shard = process.shard("owner");
         this.groups = groups;
+        this.metadata = metadata;
         this.ledger = ledger;
         this.settings = settings;
         this.random = process.random().split();
@@ -162,6 +164,7 @@ public final class SimulatedOwner {
             }
             if (present != null) {
                 present.bytes = record.bytes();
+                present.pool = state.pools().getOrDefault(record.pool(), present.pool);
             }
             Pool pool = state.pools().get(record.pool());
             if (mine && present == null && pool != null) {
@@ -179,7 +182,7 @@ public final class SimulatedOwner {
         /** The size in this process's view. */
         long bytes;
 
-        final Pool pool;
+        Pool pool;
         final long accessEpoch;
         final List<Region> regions = new ArrayList<>();
         final List<Region> writing = new ArrayList<>();
@@ -329,6 +332,7 @@ public final class SimulatedOwner {
                     acknowledged.add(last);
                 }
             }
+            int groupCount = pool.pgCount();
             inFlight++;
             trace("flushes %s", pg);
             submit(
@@ -336,7 +340,10 @@ public final class SimulatedOwner {
                     reply -> {
                         inFlight--;
                         trace("flush of %s -> %s", pg, reply);
-                        if (reply instanceof PgReply.Done) {
+                        Pool newest = metadata.state().pools().get(pg.pool());
+                        if (reply instanceof PgReply.Done
+                                && newest != null
+                                && newest.pgCount() == groupCount) {
                             ledger.flushed(acknowledged);
                             onFlushed.accept(acknowledged);
                         }

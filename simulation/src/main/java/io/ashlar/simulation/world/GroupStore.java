@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** A simulated device's contents for one placement group. */
 final class GroupStore {
@@ -36,6 +37,7 @@ final class GroupStore {
     private List<LogEntry> log = new ArrayList<>();
     private long committed;
     private Payload state = Payload.EMPTY;
+    private Payload layout = Payload.EMPTY;
 
     GroupStore copy() {
         GroupStore copy = new GroupStore();
@@ -43,29 +45,48 @@ final class GroupStore {
         copy.log = new ArrayList<>(log);
         copy.committed = committed;
         copy.state = state;
+        copy.layout = layout;
         return copy;
     }
 
-    void apply(StoreOp op) {
+    /** A copy of the chunks that satisfy a condition. */
+    GroupStore only(Predicate<ChunkId> isKept) {
+        GroupStore part = new GroupStore();
+        chunks.forEach((id, blocks) -> {
+            if (isKept.test(id)) {
+                part.chunks.put(id, blocks);
+            }
+        });
+        return part;
+    }
+
+    /**
+     * @param home the store of the op's home, which has its chunks
+     */
+    void apply(StoreOp op, GroupStore home) {
         switch (op) {
             case StoreOp.Append append -> {
                 log.add(append.entry());
                 BlockRange range = append.entry().range();
                 switch (append.entry().kind()) {
-                    case TRIM -> trim(range);
-                    case HIDE -> put(range, Blocks.zeros(range.count()));
-                    case WRITE -> put(range, append.blocks());
+                    case TRIM -> home.trim(range);
+                    case HIDE -> home.put(range, Blocks.zeros(range.count()));
+                    case WRITE -> home.put(range, append.blocks());
                     case FORCE -> {
                         // changes no contents
                     }
                 }
             }
-            case StoreOp.Copy copy -> put(copy.range(), copy.blocks());
+            case StoreOp.Copy copy -> home.put(copy.range(), copy.blocks());
             case StoreOp.Lose lose -> {
                 for (int i = lose.range().first(); i < lose.range().end(); i++) {
-                    chunks.computeIfAbsent(lose.range().chunk(), _ -> new TreeMap<>()).put(i, LOST);
+                    home.chunks
+                            .computeIfAbsent(lose.range().chunk(), _ -> new TreeMap<>())
+                            .put(i, LOST);
                 }
             }
+            case StoreOp.Erase erase -> home.chunks.remove(erase.chunk());
+            case StoreOp.PutLayout put -> layout = put.layout();
             case StoreOp.Committed noted -> committed = noted.sequence();
             case StoreOp.ReplaceLog replace -> {
                 log.removeIf(entry -> entry.sequence() < replace.below());
@@ -79,6 +100,7 @@ final class GroupStore {
                 log.clear();
                 committed = 0;
                 state = Payload.EMPTY;
+                layout = Payload.EMPTY;
             }
         }
     }
@@ -298,6 +320,10 @@ final class GroupStore {
         return digest;
     }
 
+    Payload layout() {
+        return layout;
+    }
+
     GroupContents contents() {
         return new GroupContents(List.copyOf(log), committed, state);
     }
@@ -307,7 +333,7 @@ final class GroupStore {
     }
 
     boolean isEmpty() {
-        return chunks.isEmpty() && log.isEmpty() && state.length() == 0;
+        return chunks.isEmpty() && log.isEmpty() && state.length() == 0 && layout.length() == 0;
     }
 
     long blockCount() {

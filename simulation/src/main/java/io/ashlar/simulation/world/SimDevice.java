@@ -15,6 +15,7 @@ import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -76,6 +77,14 @@ public final class SimDevice implements ChunkDevice {
     @Override
     public Set<PgId> groups() {
         return disk.groups();
+    }
+
+    @Override
+    public Map<PgId, Payload> layouts() {
+        Map<PgId, Payload> layouts = new TreeMap<>();
+        disk.groups().forEach(pg -> layouts.put(pg, disk.cached(pg).layout()));
+        layouts.values().removeIf(layout -> layout.length() == 0);
+        return layouts;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.replication.split.Layout;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,11 @@ public final class SimDisk {
     /** Sees every batch when it is applied, for invariant checks. */
     public interface Observer {
         void applied(SimDisk disk, List<StoreOp> batch);
+
+        /** Whether a split has created the group. */
+        default boolean isChild(PgId pg) {
+            return false;
+        }
     }
 
     private final SimWorld world;
@@ -157,7 +163,8 @@ public final class SimDisk {
 
     private static void applyTo(Map<PgId, GroupStore> stores, List<StoreOp> batch) {
         for (StoreOp op : batch) {
-            stores.computeIfAbsent(op.pg(), _ -> new GroupStore()).apply(op);
+            stores.computeIfAbsent(op.pg(), _ -> new GroupStore())
+                    .apply(op, stores.computeIfAbsent(op.home(), _ -> new GroupStore()));
         }
     }
 
@@ -286,26 +293,46 @@ public final class SimDisk {
         return count;
     }
 
+    /** The chunks of a group, wherever splits have left them. They may still be an ancestor's. */
+    private GroupStore chunksOf(Map<PgId, GroupStore> stores, PgId pg) {
+        for (PgId holder = pg, child = pg; ; child = holder, holder = holder.parent()) {
+            GroupStore store = stores.get(holder);
+            if (store != null && !store.isEmpty()) {
+                if (store.layout().length() == 0) {
+                    return store;
+                }
+                PgId id = holder;
+                Layout layout = Layout.decode(id, store.layout());
+                if (id.equals(pg) || layout.groupCount() <= child.index()) {
+                    return stores.getOrDefault(layout.home(), new GroupStore())
+                            .only(chunk -> layout.holds(id, chunk.index()));
+                }
+            }
+            if (!observer.isChild(holder)) {
+                return new GroupStore();
+            }
+        }
+    }
+
     /** Reads through layers from the page cache, for invariant checks. */
     public Blocks inCache(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        return cached(pg).readLayers(layers, range);
+        return chunksOf(cached, pg).readLayers(layers, range);
     }
 
     /** Reads through layers from the durable data, for invariant checks. */
     public Blocks onDisk(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        GroupStore store = durable.get(pg);
-        return (store == null ? new GroupStore() : store).readLayers(layers, range);
+        return chunksOf(durable, pg).readLayers(layers, range);
     }
 
     /** Whether a block of the range is marked as lost, for invariant checks. */
     public boolean isLost(PgId pg, List<LayerSpan> layers, BlockRange range) {
-        GroupStore store = durable.get(pg);
-        return store != null && store.find(layers, range).stream().anyMatch(store::isLost);
+        GroupStore store = chunksOf(durable, pg);
+        return store.find(layers, range).stream().anyMatch(store::isLost);
     }
 
     /** Whether it stores a block that a newer layer of the same volume overrides. */
     public boolean hasShadowed(PgId pg) {
-        return cached(pg).hasShadowed();
+        return chunksOf(cached, pg).hasShadowed();
     }
 
     /** The sequence of the last entry of a group's log, 0 if it has none. */
@@ -315,13 +342,13 @@ public final class SimDisk {
 
     /** A group's corrupt blocks by chunk, for invariant checks. */
     public Map<ChunkId, Set<Integer>> damaged(PgId pg) {
-        return cached(pg).damaged();
+        return chunksOf(cached, pg).damaged();
     }
 
     /** The digest of the intact blocks of each chunk of a group, for invariant checks. */
     public Map<ChunkId, Long> digests(PgId pg) {
         Map<ChunkId, Long> digests = new TreeMap<>();
-        GroupStore store = cached(pg);
+        GroupStore store = chunksOf(cached, pg);
         for (ChunkId chunk : new ArrayList<>(store.firstChunks(Integer.MAX_VALUE))) {
             long digest = store.digest(chunk, false);
             if (digest != 0) {

@@ -2,6 +2,7 @@ package io.ashlar.simulation.recovery;
 
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
@@ -35,8 +36,16 @@ final class RandomAdministrator {
     static final int SLOTS_PER_CHUNK = 2;
 
     private static final int VOLUMES_MAX = 5;
+    private static final int GROUPS_MAX = 16;
     private static final JobStamp STAMP = new JobStamp(new NodeId(1), 0, true);
-    private static final List<Action> FREQUENT = List.of(Action.WRITE, Action.WRITE, Action.MOVE);
+    private static final List<Action> FREQUENT =
+            List.of(
+                    Action.WRITE,
+                    Action.WRITE,
+                    Action.WRITE,
+                    Action.MOVE,
+                    Action.MOVE,
+                    Action.SPLIT);
 
     enum Action {
         WRITE,
@@ -50,7 +59,8 @@ final class RandomAdministrator {
         GROW,
         SHRINK,
         MOVE,
-        FLATTEN
+        FLATTEN,
+        SPLIT
     }
 
     static final class Model {
@@ -128,7 +138,15 @@ final class RandomAdministrator {
             case SHRINK -> volume.chunkCount() > 1 && shrink(volume, model);
             case MOVE -> move(id) && (random.chance(0.5) || move(id));
             case FLATTEN -> flatten(volume);
+            case SPLIT -> split(cluster.state().pools().get(volume.pool()));
         };
+    }
+
+    /** The first split follows the end of an upgrade, which a backup may lack too. */
+    private boolean split(Pool pool) {
+        cluster.administer(new Command.FinalizeUpgrade(FormatVersion.NEWEST.number()));
+        return pool.pgCount() < GROUPS_MAX
+                && applies(new Command.SplitPool(pool.id(), 2 * pool.pgCount()));
     }
 
     private String name() {
@@ -154,7 +172,7 @@ final class RandomAdministrator {
                         4L * CHUNK_BYTES,
                         CHUNK_BYTES,
                         512,
-                        random.nextInt(pool.pgCount()),
+                        random.nextInt(pool.striping().initial()),
                         cluster.anyProcess(),
                         -1);
         return add(create, Action.CREATE, new TreeMap<>());
@@ -206,7 +224,7 @@ final class RandomAdministrator {
 
     private boolean move(VolumeId id) {
         Pool to = cluster.state().pools().get(3 - record(id).pool());
-        var move = JobKind.MovePool.to(id, to.id(), random.nextInt(to.pgCount()));
+        var move = JobKind.MovePool.to(id, to.id(), random.nextInt(to.striping().initial()));
         if (!(cluster.administer(new Command.StartJob(move, STAMP))
                 instanceof Outcome.Applied applied)) {
             return false;

@@ -3,6 +3,7 @@ package io.ashlar.simulation.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.Build;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.command.AdminRequest;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.recovery.Lineage;
+import io.ashlar.metadata.recovery.StoredSplits;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
@@ -109,7 +111,10 @@ final class RecoverableCluster {
         /** Starts in the current generation. */
         void start() {
             process = newProcess();
-            log.applySurely(new Command.RegisterNode(record(process.id().incarnation())));
+            log.applySurely(
+                    new Command.Announce(
+                            new Command.RegisterNode(record(process.id().incarnation())),
+                            Build.CURRENT));
             log.beginNextViewAt(id, log.newestPosition());
             metadata = log.client(process);
             SimTransport transport = network.transport(process);
@@ -158,19 +163,20 @@ final class RecoverableCluster {
         /** Makes it the only voter of a new generation; it is not started yet. */
         void recover(ControlState state) {
             raftLog = Optional.of(new StateBackup(state, millis(), 0));
-            replicas().promoteLearners(state);
+            replicas().adopt(state);
             beginGeneration(state);
         }
 
         /** False if it is refused for its newer data. */
         boolean rejoin() {
             boolean isNewer =
-                    replicas().logs().stream().anyMatch(state().recovery()::lacksWritesOf)
+                    StoredSplits.splitReplicas(replicas().logs(), state()).stream()
+                                    .anyMatch(state().recovery()::lacksWritesOf)
                             || backup.filter(own ->
                                             !Lineage.missingChanges(own.state(), state()).isEmpty())
                                     .isPresent();
             if (!isNewer) {
-                replicas().promoteLearners(state());
+                replicas().adopt(state());
                 start();
             }
             return !isNewer;

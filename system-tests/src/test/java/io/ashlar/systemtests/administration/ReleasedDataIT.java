@@ -28,7 +28,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Clusters that released versions have written open whole, also after all nodes died right behind
- * the first start. The data lies beside the repository; without it there is nothing to test.
+ * the first start, and after a split. The data lies beside the repository; without it there is
+ * nothing to test.
  */
 @Order(20)
 @Tag("needs.zstd")
@@ -84,12 +85,28 @@ final class ReleasedDataIT {
             cluster.killAtOnce(1, 2, 3);
             cluster.start();
             assertContents(cluster, expected.path("sha256"));
+            splitPools(cluster);
+            assertContents(cluster, expected.path("sha256"));
         } catch (Exception | AssertionError failure) {
             System.out.println(cluster.logTails());
             throw failure;
         } finally {
             cluster.destroy();
         }
+    }
+
+    private static void splitPools(DevCluster cluster) throws Exception {
+        cluster.ashlar(1, "upgrade", "finalize", "--yes").orThrow();
+        for (JsonNode pool : cluster.api(1).get("/v1/pools")) {
+            cluster.api(1)
+                    .change(
+                            "PUT",
+                            "/v1/pools/" + pool.path("name").asString() + "/settings",
+                            "{\"placementGroups\": "
+                                    + 2 * pool.path("placementGroups").asInt()
+                                    + "}");
+        }
+        cluster.awaitHealthy();
     }
 
     private static void assertRecords(DevCluster cluster, JsonNode expected) throws Exception {

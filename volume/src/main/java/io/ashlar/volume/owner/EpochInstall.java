@@ -20,7 +20,7 @@ import java.util.function.LongConsumer;
  */
 final class EpochInstall {
     private final VolumeRecord record;
-    private final Pool pool;
+    private Pool pool;
     private final OwnerContext context;
     private final Runnable onInstalled;
     private final LongConsumer onFenced;
@@ -83,11 +83,16 @@ final class EpochInstall {
                 confirmations.add(
                         new FenceCertificate.Confirmation(
                                 group, primary, primaryEpoch, context.clock().nanos()));
-                if (confirmations.size() == pool.pgCount()) {
+                if (confirmations.size() < pool.pgCount()) {
+                    sendNext();
+                } else if (context.newest(pool).pgCount() > pool.pgCount()) {
+                    pool =
+                            context.newest(
+                                    pool); // a confirmation after a split is not the children's
+                    start();
+                } else {
                     isOver = true;
                     onInstalled.run();
-                } else {
-                    sendNext();
                 }
             }
             case PgReply.Fenced(long epoch) ->

@@ -1,7 +1,6 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.Payload;
-import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.volume.wire.ToIngress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Flushes {
     private final PartIssuer issuer;
     private final BiConsumer<OwnedPart, ToIngress> answer;
-    private final BiFunction<VolumeRecord, Runnable, GroupFsync> fsyncs;
+    private final BiFunction<DirtyChunks, Runnable, GroupFsync> fsyncs;
     private final Runnable onFsynced;
     private final List<OwnedPart> waiting = new ArrayList<>();
 
@@ -27,13 +26,13 @@ final class Flushes {
     private @Nullable GroupFsync fsync;
 
     /**
-     * @param fsyncs creates an fsync of the volume's groups, with a completion callback
+     * @param fsyncs creates an fsync of the groups of some chunks, with a completion callback
      * @param onFsynced called after an fsync has completed flushes
      */
     Flushes(
             PartIssuer issuer,
             BiConsumer<OwnedPart, ToIngress> answer,
-            BiFunction<VolumeRecord, Runnable, GroupFsync> fsyncs,
+            BiFunction<DirtyChunks, Runnable, GroupFsync> fsyncs,
             Runnable onFsynced) {
         this.issuer = issuer;
         this.answer = answer;
@@ -60,7 +59,7 @@ final class Flushes {
             ready.forEach(this::answer);
         } else if (!ready.isEmpty()) {
             fsyncing = ready;
-            fsync = fsyncs.apply(issuer.record(), this::onFsynced);
+            fsync = fsyncs.apply(issuer.takeDirty(), this::onFsynced);
             fsync.start();
         }
     }

@@ -8,20 +8,22 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * Fsyncs all of a volume's placement groups, making the acknowledged writes of this owner and
- * earlier ones durable (docs/protocol.md, "Durability"). Owned by the volume shard.
+ * Fsyncs the placement groups of a volume's chunks, making the acknowledged writes of this owner
+ * and earlier ones durable (docs/protocol.md, "Durability"). Owned by the volume shard.
  */
 final class GroupFsync {
     private final VolumeRecord record;
-    private final Pool pool;
+    private final DirtyChunks chunks;
     private final OwnerContext context;
     private final Runnable onFsynced;
     private final LongConsumer onFenced;
     private final SortedMap<PgId, Shard.Cancellable> inFlight = new TreeMap<>();
+    private Pool pool;
     private int left;
     private boolean isOver;
 
@@ -32,11 +34,13 @@ final class GroupFsync {
     GroupFsync(
             VolumeRecord record,
             Pool pool,
+            DirtyChunks chunks,
             OwnerContext context,
             Runnable onFsynced,
             LongConsumer onFenced) {
         this.record = record;
         this.pool = pool;
+        this.chunks = chunks;
         this.context = context;
         this.onFsynced = onFsynced;
         this.onFenced = onFenced;
@@ -48,13 +52,26 @@ final class GroupFsync {
     }
 
     void start() {
-        left =
-                (int)
-                        Math.min(
-                                pool.pgCount(),
-                                record.chunkCount()); // consecutive chunks are in distinct groups
-        for (int chunk = 0, all = left; chunk < all && !isOver; chunk++) {
-            send(record.placementGroup(chunk, pool));
+        pool = context.newest(pool);
+        SortedSet<PgId> groups = chunks.groups(record, pool);
+        left = groups.size();
+        if (groups.isEmpty()) {
+            finish();
+        }
+        for (PgId pg : groups) {
+            if (!isOver) {
+                send(pg);
+            }
+        }
+    }
+
+    /** Starts again after a split: a parent's reply in its new term does not cover its children. */
+    private void finish() {
+        if (context.newest(pool).pgCount() > pool.pgCount()) {
+            start();
+        } else {
+            isOver = true;
+            onFsynced.run();
         }
     }
 
@@ -81,8 +98,7 @@ final class GroupFsync {
         switch (reply) {
             case PgReply.Done _ -> {
                 if (--left == 0) {
-                    isOver = true;
-                    onFsynced.run();
+                    finish();
                 }
             }
             case PgReply.Fenced(long epoch) -> {

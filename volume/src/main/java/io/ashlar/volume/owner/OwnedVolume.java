@@ -101,8 +101,14 @@ final class OwnedVolume implements PartIssuer.Decisions {
                 new Flushes(
                         issuer,
                         answers::answer,
-                        (newest, done) ->
-                                new GroupFsync(newest, pool, context, done, this::onFenced),
+                        (chunks, done) ->
+                                new GroupFsync(
+                                        issuer.record(),
+                                        pool,
+                                        chunks,
+                                        context,
+                                        done,
+                                        this::onFenced),
                         this::onFlushed);
         this.resets = new ResetPropagation(id, accessEpoch, context);
         this.traffic = new TrafficWatch(context.settings().moves(), context.post().self().node());
@@ -190,10 +196,10 @@ final class OwnedVolume implements PartIssuer.Decisions {
     }
 
     /** Applies a new view in which this process still owns the volume. */
-    void onView(VolumeRecord newer) {
+    void onView(VolumeRecord newer, @Nullable Pool newerPool) {
         boolean hasOtherLayers = newer.layer() != record.layer();
         record = newer;
-        issuer.onView(newer);
+        issuer.onView(newer, newerPool == null ? pool : newerPool);
         Barrier current = barrier;
         if (hasOtherLayers) {
             // only a barrier guarantees that nothing was in flight when the new layer was opened
@@ -332,7 +338,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     /** Creates an fsync of all acknowledged writes, for a barrier. */
     GroupFsync fsync(Runnable done) {
-        return new GroupFsync(record, pool, context, done, this::onFenced);
+        return new GroupFsync(record, pool, DirtyChunks.all(), context, done, this::onFenced);
     }
 
     @Override

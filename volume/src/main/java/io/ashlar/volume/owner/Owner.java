@@ -108,7 +108,7 @@ public final class Owner {
         for (OwnedVolume owned : List.copyOf(volumes.values())) {
             VolumeRecord record = view.volumes().get(owned.id);
             if (record != null && record.accessEpoch() == owned.accessEpoch) {
-                owned.onView(record);
+                owned.onView(record, view.pools().get(record.pool()));
                 continue;
             }
             volumes.remove(owned.id);

@@ -5,6 +5,7 @@ import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.volume.Certificates;
 import io.ashlar.volume.VolumeCounters;
@@ -38,4 +39,9 @@ record OwnerContext(
         Throttle throttle,
         VolumeCounters counters,
         VolumeStatistics statistics,
-        Certificates certificates) {}
+        Certificates certificates) {
+    /** A pool in the newest view, which includes every split that a group's reply has followed. */
+    Pool newest(Pool pool) {
+        return metadata.state().pools().getOrDefault(pool.id(), pool);
+    }
+}

@@ -61,7 +61,6 @@ final class PartIssuer {
     }
 
     private final long accessEpoch;
-    private final Pool pool;
     private final OwnerContext context;
     private final Decisions decisions;
     private final WriteOrder writes = new WriteOrder();
@@ -73,6 +72,11 @@ final class PartIssuer {
     private final Deque<OwnedPart> freed = new ArrayDeque<>();
 
     private VolumeRecord record;
+    private Pool pool;
+
+    /** An earlier owner may have written any chunk. */
+    private DirtyChunks dirty = DirtyChunks.all();
+
     private boolean isIssuingFreed;
     private boolean isOver;
 
@@ -84,8 +88,16 @@ final class PartIssuer {
         this.decisions = decisions;
     }
 
-    void onView(VolumeRecord newer) {
+    void onView(VolumeRecord newer, Pool newerPool) {
         record = newer;
+        pool = newerPool;
+    }
+
+    /** Returns the chunks that were written since the last call; at first, all of them. */
+    DirtyChunks takeDirty() {
+        DirtyChunks taken = dirty;
+        dirty = DirtyChunks.none();
+        return taken;
     }
 
     /** Returns the volume's record from the latest view. */
@@ -197,6 +209,9 @@ final class PartIssuer {
             return;
         }
         part.request = null;
+        if (part.isWrite()) {
+            dirty.add(part.chunk());
+        }
         switch (reply) {
             case PgReply.Done(var data, int[] checksums) ->
                     decide(part, part.done(data, checksums));

@@ -35,6 +35,7 @@ import org.rocksdb.RocksIterator;
  * entry      version 1 = 1, kind 1, volume 8, layer 8, chunk index 8, first block 4, blocks 4, CRC 4
  * marked     version 1 = 2, as an entry's up to its CRC, marks 1, that many marks of 48, CRC 4
  * state      version 1 = 1, as many bytes as there are, CRC 4
+ * layout     as a state
  * committed  version 1 = 1, sequence 8, CRC 4
  * </pre>
  */
@@ -42,6 +43,7 @@ public final class GroupRecords {
     private static final byte MARKED_VERSION = 2;
     private static final byte STATE_FIELD = 1;
     private static final byte COMMITTED_FIELD = 2;
+    private static final byte LAYOUT_FIELD = 4;
     private static final int ENTRY_BYTES = 1 + 1 + 3 * 8 + 2 * 4 + Seal.CRC_BYTES;
 
     private final RocksDB db;
@@ -121,6 +123,10 @@ public final class GroupRecords {
         putSealed(batch, Keys.state(pg, STATE_FIELD), state.toByteArray());
     }
 
+    public void putLayout(Batch batch, PgId pg, Payload layout) throws RocksDBException {
+        putSealed(batch, Keys.state(pg, LAYOUT_FIELD), layout.toByteArray());
+    }
+
     public void putCommitted(Batch batch, PgId pg, long sequence) throws RocksDBException {
         byte[] contents = ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
         putSealed(batch, Keys.state(pg, COMMITTED_FIELD), contents);
@@ -151,6 +157,18 @@ public final class GroupRecords {
             }
         }
         return groups;
+    }
+
+    /** Returns the layout of each group that has one. */
+    public Map<PgId, Payload> layouts() throws RocksDBException {
+        Map<PgId, Payload> layouts = new HashMap<>();
+        for (PgId pg : groups()) {
+            byte[] layout = opened(Keys.state(pg, LAYOUT_FIELD));
+            if (layout.length > 0) {
+                layouts.put(pg, Payload.of(layout));
+            }
+        }
+        return layouts;
     }
 
     /**

@@ -160,6 +160,16 @@ public final class ChunkWriter {
         setAll(batch, pg, range, Unit.ABSENT, Blocks.ABSENT);
     }
 
+    /** Removes a layer of a chunk. Absent units are skipped, since each would leave a tombstone. */
+    void erase(Batch batch, PgId pg, ChunkId chunk) throws RocksDBException, IOException {
+        for (int unit = 0; unit < ChunkReader.BLOCKS_MAX / Unit.BLOCKS; unit++) {
+            var key = new BlockIndex.Key(pg, chunk, unit);
+            if (drafts.containsKey(key) || !index.current(key).isEmpty()) {
+                trim(batch, pg, new BlockRange(chunk, unit * Unit.BLOCKS, Unit.BLOCKS));
+            }
+        }
+    }
+
     /** Makes the blocks read as zeros, regardless of older layers. */
     void hide(Batch batch, PgId pg, BlockRange range) throws RocksDBException, IOException {
         if (range.chunk().isOfFirstLayer()) {

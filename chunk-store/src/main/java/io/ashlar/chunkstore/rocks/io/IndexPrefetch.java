@@ -34,8 +34,9 @@ public final class IndexPrefetch {
             return;
         }
         for (StoreOp op : write.ops()) {
-            if (op instanceof StoreOp.Append(var pg, var entry, _) && entry.kind().hasBlocks()) {
-                start(pg, entry.range());
+            if (op instanceof StoreOp.Append(_, var home, var entry, _)
+                    && entry.kind().hasBlocks()) {
+                start(home, entry.range());
             }
         }
     }

@@ -118,7 +118,7 @@ public record PendingWrite(
 
     private static long contentBytes(StoreOp op) {
         return switch (op) {
-            case StoreOp.Append(_, LogEntry entry, Blocks blocks) -> {
+            case StoreOp.Append(_, _, LogEntry entry, Blocks blocks) -> {
                 checkEntry(entry);
                 if (entry.kind().hasBlocks()) {
                     yield checkedBytes(entry.range(), blocks);
@@ -128,8 +128,8 @@ public record PendingWrite(
                 boolean isHide = entry.kind() == LogEntry.Kind.HIDE;
                 yield isHide ? (long) entry.range().count() * OP_BYTES : 0;
             }
-            case StoreOp.Copy(_, BlockRange range, Blocks blocks) -> checkedBytes(range, blocks);
-            case StoreOp.Lose(_, BlockRange range) -> {
+            case StoreOp.Copy(_, _, BlockRange range, Blocks blocks) -> checkedBytes(range, blocks);
+            case StoreOp.Lose(_, _, BlockRange range) -> {
                 checkRange(range);
                 yield (long) range.count() * OP_BYTES;
             }
@@ -151,7 +151,8 @@ public record PendingWrite(
                 Check.argument(through >= 0, "trim of the log through %s", through);
                 yield 0;
             }
-            case StoreOp.Committed _, StoreOp.DropGroup _ -> 0;
+            case StoreOp.PutLayout put -> put.layout().length();
+            case StoreOp.Committed _, StoreOp.Erase _, StoreOp.DropGroup _ -> 0;
         };
     }
 
@@ -228,7 +229,7 @@ public record PendingWrite(
             total += OP_BYTES;
             total +=
                     switch (op) {
-                        case StoreOp.Append(_, LogEntry entry, _) ->
+                        case StoreOp.Append(_, _, LogEntry entry, _) ->
                                 entryBytes(entry) + indexBytesMax(entry.range().count());
                         case StoreOp.Copy copy -> indexBytesMax(copy.range().count());
                         case StoreOp.Lose lose -> indexBytesMax(lose.range().count());
@@ -237,6 +238,8 @@ public record PendingWrite(
                                         .mapToLong(PendingWrite::entryBytes)
                                         .sum();
                         case StoreOp.PutState put -> put.state().length();
+                        case StoreOp.PutLayout put -> put.layout().length();
+                        case StoreOp.Erase _ -> indexBytesMax(ChunkReader.BLOCKS_MAX);
                         case StoreOp.Committed _, StoreOp.TrimLog _, StoreOp.DropGroup _ -> 0;
                     };
         }
@@ -276,6 +279,7 @@ public record PendingWrite(
     boolean removesMuch() {
         for (StoreOp op : ops) {
             if (op instanceof StoreOp.DropGroup
+                    || op instanceof StoreOp.Erase
                     || (op instanceof StoreOp.Append append
                             && append.entry().kind() == LogEntry.Kind.TRIM
                             && append.entry().range().count() >= MUCH_BLOCKS)) {

@@ -277,7 +277,7 @@ public final class WriteThread implements Runnable {
         for (PendingWrite write : group) {
             boolean isAny = !write.ops().isEmpty();
             if (write.removesMuch() || (isShort && write.frees() && isAny)) {
-                reclaimer.request(write.ops().getFirst().pg());
+                reclaimer.request(write.ops().getFirst().home());
             }
         }
     }
@@ -313,16 +313,22 @@ public final class WriteThread implements Runnable {
     private void add(Batch batch, StoreOp op, boolean mayCompress)
             throws RocksDBException, IOException {
         switch (op) {
-            case StoreOp.Append(var pg, var entry, var blocks) -> {
+            case StoreOp.Append(var pg, var home, var entry, var blocks) -> {
                 records.append(batch, pg, entry);
-                apply(batch, pg, entry, blocks, mayCompress);
+                apply(batch, home, entry, blocks, mayCompress);
             }
-            case StoreOp.Copy(var pg, var range, var blocks) ->
-                    put(batch, pg, range, blocks, mayCompress);
-            case StoreOp.Lose(var pg, var range) -> {
-                chunks.lose(batch, pg, range);
-                layerBitmaps.set(batch, pg, range, true);
+            case StoreOp.Copy(_, var home, var range, var blocks) ->
+                    put(batch, home, range, blocks, mayCompress);
+            case StoreOp.Lose(_, var home, var range) -> {
+                chunks.lose(batch, home, range);
+                layerBitmaps.set(batch, home, range, true);
             }
+            case StoreOp.Erase(_, var home, var chunk) -> {
+                chunks.erase(batch, home, chunk);
+                layerBitmaps.set(
+                        batch, home, new BlockRange(chunk, 0, ChunkReader.BLOCKS_MAX), false);
+            }
+            case StoreOp.PutLayout(var pg, var layout) -> records.putLayout(batch, pg, layout);
             case StoreOp.Committed(var pg, long sequence) ->
                     records.putCommitted(batch, pg, sequence);
             case StoreOp.ReplaceLog(var pg, var entries, long below) ->

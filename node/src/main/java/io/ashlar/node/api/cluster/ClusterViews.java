@@ -149,6 +149,9 @@ public final class ClusterViews {
                                 pool.pgCount(),
                                 pool.replicas(),
                                 pool.inSyncMin(),
+                                pool.inSyncMinWanted() > pool.inSyncMin()
+                                        ? pool.inSyncMinWanted()
+                                        : null,
                                 pool.compression().text(),
                                 (int)
                                         state.volumes().values().stream()

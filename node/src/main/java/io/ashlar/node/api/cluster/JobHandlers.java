@@ -141,7 +141,7 @@ public final class JobHandlers {
         VolumeRecord volume = VolumeHandlers.named(state, request.volume());
         Pool pool = VolumeHandlers.pool(state, request.pool());
         // A random base, as for a new volume, so that small volumes spread over the groups.
-        int base = ThreadLocalRandom.current().nextInt(pool.pgCount());
+        int base = ThreadLocalRandom.current().nextInt(pool.striping().initial());
         return JobKind.MovePool.to(volume.id(), pool.id(), base);
     }
 

@@ -2,17 +2,24 @@ package io.ashlar.node.api.cluster;
 
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /** Requests about pools. */
@@ -68,7 +75,7 @@ public final class PoolHandlers {
         int groups = request.placementGroups() == null ? GROUPS_DEFAULT : request.placementGroups();
         int replicas = request.replicas() == null ? REPLICAS_DEFAULT : request.replicas();
         int inSyncMin =
-                request.inSyncMin() == null ? Math.max(1, replicas - 1) : request.inSyncMin();
+                request.inSyncMin() == null ? defaultMinimum(replicas) : request.inSyncMin();
         if (groups < 1 || groups > Limits.GROUPS_PER_POOL_MAX) {
             throw ApiException.invalid(
                     groups + " placement groups",
@@ -98,13 +105,58 @@ public final class PoolHandlers {
 
     /** Changes a pool's settings. */
     VolumeSchemas.Pool set(String name, VolumeSchemas.PoolSettings wanted) {
-        if (wanted.compression() == null) {
-            throw ApiException.invalid("'compression' is missing", "give 'lz4' or 'none'");
+        Optional<Compression> compression =
+                Optional.ofNullable(wanted.compression()).map(PoolHandlers::compression);
+        if (wanted.equals(new VolumeSchemas.PoolSettings(null, null, null, null))) {
+            throw ApiException.invalid(
+                    "no setting is given",
+                    "give 'compression', 'replicas', 'inSyncMin' or 'placementGroups'");
         }
-        Compression compression = compression(wanted.compression());
-        int id = named(control.current(), name).id();
-        control.submit(new Command.CompressPool(id, compression));
+        ControlState state = control.current();
+        VolumeSchemas.Pool pool = named(state, name);
+        List<Command> commands = new ArrayList<>();
+        if (wanted.placementGroups() != null) {
+            commands.add(new Command.SplitPool(pool.id(), wanted.placementGroups()));
+        }
+        if (wanted.replicas() != null || wanted.inSyncMin() != null) {
+            int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
+            checkDomains(state, pool, replicas);
+            commands.add(
+                    new Command.SetReplicas(
+                            pool.id(),
+                            replicas,
+                            Objects.requireNonNullElse(
+                                    wanted.inSyncMin(), defaultMinimum(replicas))));
+        }
+        compression.ifPresent(each -> commands.add(new Command.CompressPool(pool.id(), each)));
+        // A command that would be refused goes first, so that nothing is changed.
+        commands.stream()
+                .sorted(Comparator.comparing(command -> isApplicable(state, command)))
+                .forEach(control::submit);
         return named(control.current(), name);
+    }
+
+    private static boolean isApplicable(ControlState state, Command command) {
+        return ControlStateMachine.apply(state, state.index(), command).outcome()
+                instanceof Outcome.Applied;
+    }
+
+    private static int defaultMinimum(int replicas) {
+        return Math.max(1, replicas - 1);
+    }
+
+    private static void checkDomains(ControlState state, VolumeSchemas.Pool pool, int replicas) {
+        long domains =
+                state.nodes().values().stream()
+                        .filter(node -> !node.devices().isEmpty())
+                        .map(NodeRecord::failureDomain)
+                        .distinct()
+                        .count();
+        if (replicas > pool.replicas() && replicas > domains) {
+            throw ApiException.invalid(
+                    replicas + " replicas need as many failure domains, and there are " + domains,
+                    "add nodes first, or give fewer replicas");
+        }
     }
 
     /** Deletes an empty pool. */

@@ -322,6 +322,11 @@ public final class SnapshotContents {
             page.chunks().forEach(chunk -> chunks.put(chunk.index(), chunk));
             end = Math.min(end, page.next());
         }
+        ControlState newest = control.newest();
+        if (newest.pools().getOrDefault(pool.id(), pool).pgCount() > groups) {
+            // A group that has been split has listed only the chunks that it has kept.
+            return scan(newest, found, offset, question);
+        }
         return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
     }
 

@@ -165,7 +165,7 @@ public final class VolumeHandlers {
                         bytes,
                         chunkBytes,
                         logicalBlockBytes,
-                        random.nextInt(pool.pgCount()),
+                        random.nextInt(pool.striping().initial()),
                         owner(state),
                         lun.fixed());
         boolean isReplicated = isReplicated(request.durability());

@@ -196,6 +196,13 @@ public final class LocalReads {
         }
     }
 
+    /** Forwards the reads in flight. */
+    public void close() {
+        while (!attempts.isEmpty()) {
+            attempts.removeFirst().end(null);
+        }
+    }
+
     public boolean isIdle() {
         return attempts.isEmpty();
     }

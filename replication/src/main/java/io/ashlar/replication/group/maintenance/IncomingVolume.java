@@ -200,7 +200,7 @@ public final class IncomingVolume implements MaintenanceTask {
         }
 
         private int firstChunk() {
-            return (group.id().index() - move.base()) & (pool(move.pool()).pgCount() - 1);
+            return pool(move.pool()).striping().firstChunk(move.base(), group.id().index());
         }
 
         private boolean isHere(long chunk) {

@@ -41,6 +41,7 @@ import io.ashlar.replication.wire.GroupMessage.Prepare;
 import io.ashlar.replication.wire.GroupMessage.PrepareAck;
 import io.ashlar.replication.wire.GroupMessage.ReconcileReply;
 import io.ashlar.replication.wire.GroupMessage.ReconcileRequest;
+import io.ashlar.replication.wire.ReconcileAfterSplit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -315,14 +316,18 @@ public final class Primary implements PrimaryTerm {
 
     private void requestPromise(Members.BackupState member) {
         member.sentNanos = environment.clock().nanos();
-        send(
-                member.process.node(),
+        var request =
                 new ReconcileRequest(
                         pg,
                         config.epoch(),
                         primaryEpoch,
                         member.process.incarnation(),
-                        replica.committed()));
+                        replica.committed());
+        send(
+                member.process.node(),
+                group.isAfterSplit() && environment.rules().has(Rule.SPLIT_BEFORE_PROMISE)
+                        ? new ReconcileAfterSplit(group.groupCount(), request)
+                        : request);
     }
 
     public void onReconcileReply(ProcessId from, ReconcileReply reply) {

@@ -27,7 +27,6 @@ import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -60,10 +59,9 @@ public final class Requests {
     private final CompareRequests comparisons;
     private final OrRequests orWrites;
     private final SnapshotRequests snapshots;
-    private final Map<VolumeId, Long> installed = new HashMap<>();
 
-    /** Volumes whose installed access epoch may not be in this node's view yet. */
-    private final Set<VolumeId> notInView = new HashSet<>();
+    /** The installed access epochs that may not be in this node's view yet. */
+    private final Map<VolumeId, Long> installed = new HashMap<>();
 
     private final Set<OwnerRequest> writes = new LinkedHashSet<>();
 
@@ -251,11 +249,7 @@ public final class Requests {
 
     /** Whether this node's view includes every access epoch that was installed here. */
     boolean viewIncludesFences() {
-        notInView.removeIf(volume -> {
-            VolumeRecord record = group.view().volumes().get(volume);
-            return record == null || record.accessEpoch() >= installed.getOrDefault(volume, 0L);
-        });
-        return notInView.isEmpty();
+        return installed.isEmpty();
     }
 
     private boolean isFenced(OwnerRequest request) {
@@ -296,9 +290,8 @@ public final class Requests {
             refuseFenced(request);
             return;
         }
-        installed.merge(request.what.volume(), request.what.accessEpoch(), Math::max);
         if (request.what.accessEpoch() > volume.accessEpoch()) {
-            notInView.add(request.what.volume());
+            installed.merge(request.what.volume(), request.what.accessEpoch(), Math::max);
         }
         if (isKeyMissing(request, volume)) {
             return;
@@ -720,6 +713,12 @@ public final class Requests {
     }
 
     void onView() {
+        installed
+                .entrySet()
+                .removeIf(each -> {
+                    VolumeRecord record = group.view().volumes().get(each.getKey());
+                    return record == null || record.accessEpoch() >= each.getValue();
+                });
         List<OwnerRequest> waited = waitingForView;
         waitingForView = new ArrayList<>();
         for (OwnerRequest request : waited) {

@@ -5,6 +5,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
+import io.ashlar.common.Striping;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
@@ -22,6 +23,7 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ public final class GroupContext {
     private final Proposals proposals;
     private final Consumer<String> onLeave;
     private final Runnable onActivity;
+    private final @Nullable Striping striping;
     private ControlState view;
     private long learnIds;
 
@@ -58,6 +61,8 @@ public final class GroupContext {
         this.shard = shard;
         this.proposals = proposals;
         this.view = view;
+        Pool pool = view.pools().get(id.pool());
+        this.striping = pool == null ? null : pool.striping();
         this.onLeave = onLeave;
         this.onActivity = onActivity;
     }
@@ -68,6 +73,22 @@ public final class GroupContext {
 
     public Shard shard() {
         return shard;
+    }
+
+    /** The pool's number of groups when this group was opened; 0 if the pool was deleted. */
+    public int groupCount() {
+        return striping == null ? 0 : striping.count();
+    }
+
+    /** Whether the pool had ever been split when this group was opened. */
+    public boolean isAfterSplit() {
+        return striping != null && striping.isSplit();
+    }
+
+    /** Whether the pool has been split since this group was opened. */
+    public boolean isSplitIn(ControlState state) {
+        Pool pool = state.pools().get(id.pool());
+        return pool != null && pool.pgCount() > groupCount();
     }
 
     /** Installs a newer view. */

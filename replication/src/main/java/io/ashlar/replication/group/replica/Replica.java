@@ -44,6 +44,7 @@ public final class Replica {
     private @Nullable LearnState learnState;
     private @Nullable String failure;
     private int writesOutstanding;
+    private boolean isDropping;
 
     /** The number of writes issued without fsync. */
     private long cachedWrites;
@@ -57,7 +58,11 @@ public final class Replica {
         this.shard = shard;
         this.logEntriesMax = logEntriesMax;
         this.log = new ArrayList<>();
-        load();
+        if (device.failure().isEmpty()) {
+            load();
+        } else {
+            failure = "device " + device.id() + " has failed";
+        }
     }
 
     private void load() {
@@ -239,7 +244,19 @@ public final class Replica {
         committed = 0;
         committedStored = 0;
         learnState = null;
-        write(null, List.of(new StoreOp.DropGroup(pg)), done);
+        isDropping = true;
+        write(
+                null,
+                List.of(new StoreOp.DropGroup(pg)),
+                stored -> {
+                    isDropping = false;
+                    done.accept(stored);
+                });
+    }
+
+    /** Whether a deletion is in progress. It can take long, and later writes wait for it. */
+    public boolean isDropping() {
+        return isDropping;
     }
 
     /** Reads blocks. The result includes earlier appends only after {@link #whenQuiet}. */

@@ -1,0 +1,49 @@
+package io.ashlar.volume.owner;
+
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.BitSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The chunks of a volume that a flush must cover, so that it need not visit thousands of groups.
+ * Indexes are kept modulo the largest number of groups, which gives the group at any number.
+ */
+final class DirtyChunks {
+    /** Null for all chunks. */
+    private final @Nullable BitSet indexes;
+
+    private DirtyChunks(@Nullable BitSet indexes) {
+        this.indexes = indexes;
+    }
+
+    static DirtyChunks all() {
+        return new DirtyChunks(null);
+    }
+
+    static DirtyChunks none() {
+        return new DirtyChunks(new BitSet());
+    }
+
+    void add(long chunk) {
+        if (indexes != null) {
+            indexes.set((int) (chunk % Limits.GROUPS_PER_POOL_MAX));
+        }
+    }
+
+    SortedSet<PgId> groups(VolumeRecord volume, Pool pool) {
+        // Consecutive chunks are in distinct groups.
+        IntStream chunks =
+                indexes != null
+                        ? indexes.stream()
+                        : IntStream.range(0, (int) Math.min(pool.pgCount(), volume.chunkCount()));
+        SortedSet<PgId> groups = new TreeSet<>();
+        chunks.forEach(chunk -> groups.add(volume.placementGroup(chunk, pool)));
+        return groups;
+    }
+}
