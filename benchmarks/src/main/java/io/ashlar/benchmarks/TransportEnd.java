@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 /** One of the two nodes of {@link TransportBenchmark}: the real transport with one message type. */
 final class TransportEnd implements MessageFamily, AutoCloseable {
     private static final int TYPE = 100;
+    private static final long BUDGET_BYTES = 16 << 20;
     private static final InetSocketAddress ANY =
             new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
 
@@ -67,6 +68,7 @@ final class TransportEnd implements MessageFamily, AutoCloseable {
                                 Optional.of(PeerAddresses.parse(peerAddresses.get(lane.ordinal()))),
                         RandomSource.system(),
                         EventLoopShard::haltOnBug,
+                        BUDGET_BYTES,
                         () -> false,
                         Optional.empty(),
                         ucx);

@@ -129,7 +129,10 @@ public interface ChunkDevice extends AutoCloseable {
 
     Space space();
 
-    /** Returns the bytes of queued writes. Called frequently, from any thread. */
+    /**
+     * Returns the bytes of queued writes, rounded up for small ones. Called frequently, from any
+     * thread.
+     */
     long pendingBytes();
 
     /** Estimates the bytes still stored in an older format. They are migrated in the background. */

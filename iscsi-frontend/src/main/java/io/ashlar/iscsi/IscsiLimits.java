@@ -10,8 +10,8 @@ import io.ashlar.common.Check;
  * @param halfOpenPerSourceMax connections in the login phase per source
  * @param commandWindow outstanding commands per session; a power of two
  * @param inFlightBytesMax in-flight command data per connection; further commands wait
- * @param nodeInFlightBytesMax in-flight command data over all sessions, each of which may hold half
- *     as much as remains free; further commands get TASK SET FULL
+ * @param nodeInFlightBytesMax command data and unsent responses over all sessions; further commands
+ *     wait
  * @param loginSeconds the timeout for a login, and for its first request to arrive
  * @param idleSeconds the idle time after which an initiator is pinged
  * @param answerSeconds the timeout for its reply, after which the session is closed

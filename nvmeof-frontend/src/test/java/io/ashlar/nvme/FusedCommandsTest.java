@@ -153,9 +153,8 @@ class FusedCommandsTest {
         write(103, NEW, true);
         host.transfer(small, OLD);
         host.expect(100, 0);
-        ByteBuffer r2t = host.awaitR2t();
         host.expect(101, 0);
-        host.transfer(r2t, OLD);
+        host.transfer(host.awaitR2t(), OLD);
         host.expect(102, 0);
         host.expect(103, 0);
         assertThat(stored()).isEqualTo(NEW);

@@ -152,7 +152,7 @@ class RealHostsTest {
     void smallWritesProgressWhenOtherHostsHoldTheNodesMemory() throws IOException {
         HostQueue queue = io(admin(HostQueue.HOST));
         MemoryBudget.Share others = budget.share();
-        assertThat(others.tryTake(64 * MIB)).isTrue();
+        others.take(80 * MIB);
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 30; i++) {
                 submitWrite(queue, nsid, i * 16L, filled(8192, round));
@@ -161,7 +161,7 @@ class RealHostsTest {
                 nextSuccess(queue);
             }
         }
-        others.release(64 * MIB);
+        others.release(80 * MIB);
     }
 
     @Test

@@ -36,13 +36,36 @@ public interface PeerTransport {
      * message to this node is delivered directly, possibly before this returns, and in order per
      * sending thread.
      *
-     * @return false if nothing was sent: there is no stream, it was closed because its backlog is
-     *     too large, or the peer lacks the message's {@link PeerMessage#wireVersion}
+     * @return false if nothing was sent: there is no stream, it was closed because the node's
+     *     queues overflowed, or the peer lacks the message's {@link PeerMessage#wireVersion}
      */
     boolean send(Lane lane, NodeId to, PeerMessage message);
 
     /** Sends a message to several nodes, encoding it once. Nodes without a stream are skipped. */
     default void sendToAll(Lane lane, Collection<NodeId> to, PeerMessage message) {
         to.forEach(node -> send(lane, node, message));
+    }
+
+    /**
+     * The bytes that each source of data may have outstanding. The queues hold a multiple of it, so
+     * senders that keep within it never overflow them (docs/protocol.md, "Bounded memory").
+     */
+    default long budgetBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    /**
+     * Runs a task once the data lane's messages to a node are written or dropped, except for a
+     * small remainder. It may run on any thread, also before this returns, and must not block.
+     */
+    default void whenSent(NodeId to, Runnable task) {
+        task.run();
+    }
+
+    /**
+     * How long the oldest message to a node has been queued on the data lane; 0 without a backlog.
+     */
+    default long backlogNanos(NodeId to) {
+        return 0;
     }
 }

@@ -126,6 +126,7 @@ public final class ReplicationNode implements BlockGroups {
     private final List<Shard> shards;
     private final Shard livenessShard;
     private final GroupClients clients;
+    private final RequestAdmission admission;
     private final Leases leases;
     private final LinkWatch links;
     private final LatencyMonitor latencies;
@@ -185,6 +186,7 @@ public final class ReplicationNode implements BlockGroups {
         this.shards = List.copyOf(shards);
         this.livenessShard = livenessShard;
         this.leases = new Leases(transport.self(), clock, settings, rules);
+        this.admission = new RequestAdmission(transport);
         this.clients = new GroupClients(shards, transport, metadata.state());
         this.links = new LinkWatch(transport.self().node(), clock, settings);
         this.latencies =
@@ -493,12 +495,17 @@ public final class ReplicationNode implements BlockGroups {
         if (ordered != null && !splitOrder.mayOpen(pg, ordered)) {
             return;
         }
-        SplitDevice device = chooseDevice(pg, member).orElse(null);
-        if (device == null || (ordered != null && !splitOrder.beginOpening(pg, ordered, device))) {
-            return;
+        SplitDevice device;
+        // All shards get a new view at once, and would choose the same device.
+        synchronized (this) {
+            device = chooseDevice(pg, member).orElse(null);
+            if (device == null
+                    || (ordered != null && !splitOrder.beginOpening(pg, ordered, device))) {
+                return;
+            }
+            placements.put(pg, device);
         }
         loading.get(number).put(pg, device);
-        placements.put(pg, device);
         Runnable load = () -> load(number, pg, device, state, promised);
         if (pool == null || device.failure().isPresent()) {
             loader.execute(load);
@@ -929,6 +936,17 @@ public final class ReplicationNode implements BlockGroups {
                                                     request.requestId(),
                                                     request.attempt(),
                                                     reply));
+            admission.submit(
+                    from.node(),
+                    request.request(),
+                    answer,
+                    admitted -> dispatch(from, request, admitted));
+        }
+
+        private void dispatch(
+                ProcessId from,
+                RequestMessage.GroupRequest request,
+                Consumer<Optional<PgReply>> answer) {
             RequestOrigin origin = new RequestOrigin(from, request.requestId());
             withGroup(
                     request.request().pg(),

@@ -198,7 +198,7 @@ public final class VolumeNode {
         this.liveness = new Liveness(self, clock, settings.pathSilenceMax().toNanos());
         PoolQuotas quotas = new PoolQuotas();
         this.shares = new PoolShares(clock, quotas, settings.ticketInterval().toNanos());
-        OwnedBytes ownedBytes = new OwnedBytes(settings.ownedBytesMax());
+        OwnedBytes ownedBytes = new OwnedBytes(settings.ownedBytesMax(), transport);
         NodeLoad load = new NodeLoad(settings);
         for (int i = 0; i < shards.size(); i++) {
             Shard loop = shards.get(i);

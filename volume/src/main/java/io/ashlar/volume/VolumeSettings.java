@@ -18,12 +18,13 @@ import java.util.function.IntSupplier;
  * @param busyRetry the delay before retrying a request that a group could not accept
  * @param receiveBufferBytes the current maximum receive buffer of a host connection, which an
  *     administrator may raise at any time. Called frequently, from any thread
- * @param nodeBytesMax maximum in-flight command data through this node
+ * @param nodeBytesMax maximum in-flight command data through this node; further commands wait
  * @param hostBytesMax the same limit per host
  * @param volumeBytesMax the same limit per volume
  * @param nodeCommandsMax maximum in-flight commands through this node as ingress
  * @param commandPartsMax maximum in-flight parts per command
- * @param ownedBytesMax maximum queued or in-flight data at this node as owner, over all volumes
+ * @param ownedBytesMax maximum queued or in-flight write data at this node as owner, over all
+ *     volumes; reads for other nodes get half as much
  * @param ownedPartsMax maximum queued or in-flight parts per volume at its owner
  * @param waitingPartsMax maximum parts per connection that wait for a ping reply
  * @param hostsMax maximum hosts per volume that its owner tracks
@@ -94,7 +95,7 @@ public record VolumeSettings(
                 Duration.ofSeconds(1),
                 Duration.ofMillis(200),
                 () -> RECEIVE_BUFFER_BYTES,
-                256 * MIB,
+                512 * MIB,
                 128 * MIB,
                 128 * MIB,
                 16_384,

@@ -3,14 +3,19 @@ package io.ashlar.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.ArrivalSums;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.VolumeId;
+import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.volume.Front.Sent;
 import io.ashlar.volume.owner.FenceRules;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +30,11 @@ class DataPathTest {
 
     @BeforeEach
     void start() {
-        world = new FakeWorld(1, 3, VolumeSettings.defaults(), FenceRules.ALL);
+        start(VolumeSettings.defaults());
+    }
+
+    private void start(VolumeSettings settings) {
+        world = new FakeWorld(1, 3, settings, FenceRules.ALL);
         volume = world.log.createVolume(BYTES, world.node(1).self, 0);
         world.start();
         world.run(2_000 * FakeWorld.MILLI);
@@ -190,18 +199,85 @@ class DataPathTest {
                 .isEqualTo(IoError.FENCED);
     }
 
-    /** Too much in flight is told, and nothing is left counted afterwards. */
+    private List<Sent> sendLargeReads(Front front, int count) {
+        return Stream.generate(
+                        () -> front.send(Front.read(volume, 0, IoRequest.TRANSFER_BYTES_MAX)))
+                .limit(count)
+                .toList();
+    }
+
+    /** Records the bytes of the reads that the owner issues. */
+    private AtomicLong countIssuedBytes() {
+        AtomicLong bytes = new AtomicLong();
+        world.storage.onSubmit =
+                request ->
+                        bytes.addAndGet(request instanceof PgRequest.Read read ? read.length() : 0);
+        return bytes;
+    }
+
+    /** Commands beyond the volume's limit wait, and another host is not behind all of them. */
     @Test
-    void boundsWhatIsInFlight() {
+    void commandsBeyondTheLimitWaitInTurns() {
         Front front = Front.login(world, 1, "host");
+        Front other = Front.login(world, 1, "other");
         world.storage.delay = _ -> 100 * FakeWorld.MILLI;
-        Sent last = null;
-        for (int i = 0; i < 20; i++) {
-            last = front.send(Front.read(volume, 0, IoRequest.TRANSFER_BYTES_MAX));
-        }
+        AtomicLong issued = countIssuedBytes();
+        List<Sent> reads = sendLargeReads(front, 40);
+        world.run(50 * FakeWorld.MILLI);
+        assertThat(issued)
+                .hasPositiveValue()
+                .hasValueLessThanOrEqualTo(world.settings.volumeBytesMax());
+
+        assertThat(other.await(other.send(Front.read(volume, 0, 512))).result)
+                .isInstanceOf(IoResult.Done.class);
+        assertThat(reads.getLast().result).isNull();
+        assertThat(reads).allMatch(read -> front.await(read).result instanceof IoResult.Done);
+    }
+
+    /** A command does not wait forever, and nothing is left counted afterwards. */
+    @Test
+    void aCommandThatWaitsBeyondTheAgeBoundIsReturned() {
+        Front front = Front.login(world, 1, "host");
+        world.storage.delay = _ -> 10_000 * FakeWorld.MILLI;
+        Sent last = sendLargeReads(front, 20).getLast();
         assertThat(front.await(last).error()).isEqualTo(IoError.OVERLOADED);
-        world.run(10_000 * FakeWorld.MILLI);
+        world.storage.delay = _ -> FakeWorld.MILLI;
+        world.run(30_000 * FakeWorld.MILLI);
         Sent again = front.sendUntilTaken(Front.read(volume, 0, IoRequest.TRANSFER_BYTES_MAX));
         assertThat(again.result).isInstanceOf(IoResult.Done.class);
+    }
+
+    /** A write that waits for memory must not take effect after its session has ended. */
+    @Test
+    void aWaitingWriteEndsWithItsConnection() {
+        Front reader = Front.login(world, 1, "reader");
+        Front writer = Front.login(world, 1, "writer");
+        world.storage.delay = _ -> 100 * FakeWorld.MILLI;
+        sendLargeReads(reader, 20);
+        Sent write = writer.send(Front.write(volume, 0, 512, 1));
+        world.run(10 * FakeWorld.MILLI);
+        writer.on(() -> writer.connection.closed(() -> {}));
+        world.run(2_000 * FakeWorld.MILLI);
+        assertThat(write.error()).isEqualTo(IoError.ABORTED);
+        assertThat(world.storage.applied).noneMatch(PgRequest.Write.class::isInstance);
+    }
+
+    /** An owner reads no faster than its link to the ingress sends, and serves other nodes. */
+    @Test
+    void readsWaitForASlowLinkToTheirIngress() {
+        int budget = 32 << 20;
+        start(VolumeSettings.defaults().withBytesMax(budget));
+        Front slow = Front.login(world, 2, "slow");
+        Front other = Front.login(world, 3, "other");
+        world.node(1).transport.stall(Lane.DATA, new NodeId(2), 1_000 * FakeWorld.MILLI);
+        AtomicLong issued = countIssuedBytes();
+        List<Sent> reads = sendLargeReads(slow, 4);
+        world.run(500 * FakeWorld.MILLI);
+        assertThat(issued).hasPositiveValue().hasValueLessThanOrEqualTo(budget / 4);
+
+        assertThat(other.await(sendLargeReads(other, 1).getFirst()).result)
+                .isInstanceOf(IoResult.Done.class);
+        assertThat(reads).allMatch(read -> read.result == null);
+        assertThat(reads).allMatch(read -> slow.await(read).result instanceof IoResult.Done);
     }
 }

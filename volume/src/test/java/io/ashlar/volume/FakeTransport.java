@@ -119,6 +119,16 @@ final class FakeTransport implements PeerTransport {
         return true;
     }
 
+    @Override
+    public void whenSent(NodeId to, Runnable task) {
+        long stalledNanos = streams.get(Lane.DATA).get(to).tailNanos - world.nanos();
+        if (stalledNanos > world.messageDelayNanos + 1) {
+            world.at(stalledNanos, task);
+        } else {
+            task.run();
+        }
+    }
+
     private void receive(Lane lane, ProcessId from, int type, ByteBuf body) {
         for (MessageFamily family : families.get(lane)) {
             if (family.firstType() <= type && type <= family.lastType()) {

@@ -680,7 +680,7 @@ public final class RocksDevice implements ChunkDevice {
 
     @Override
     public long pendingBytes() {
-        return queue.writeBytes();
+        return queue.writeLoadBytes();
     }
 
     private void refreshSpace() {

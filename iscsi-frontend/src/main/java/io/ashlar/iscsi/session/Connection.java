@@ -21,6 +21,7 @@ import io.ashlar.iscsi.pdu.TaskManagementRequestPdu;
 import io.ashlar.iscsi.pdu.TextRequestPdu;
 import io.ashlar.iscsi.scsi.task.ScsiStatus;
 import io.ashlar.volume.Association;
+import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,7 @@ final class Connection {
     private final SessionParameters parameters;
     private final Effects effects;
     private final Lifecycle lifecycle;
-    private final Credit credit;
+    private final ConnectionCredit credit;
     private final TextExchange texts;
     private final Pings pings = new Pings(this);
     private final TaskManagement management;
@@ -97,7 +98,12 @@ final class Connection {
         this.lifecycle = lifecycle;
         this.statSn = firstStatSn;
         this.segmentBytesMax = parameters.maxSendDataSegmentLength();
-        this.credit = new Credit(target.limits().inFlightBytesMax(), effects::isWritable);
+        this.credit =
+                new ConnectionCredit(
+                        target.limits().inFlightBytesMax(),
+                        session.memory(),
+                        effects,
+                        session.shard());
         this.texts = new TextExchange(this, target, session.identity().discovery());
         this.management = new TaskManagement(this);
     }
@@ -132,7 +138,7 @@ final class Connection {
         return lifecycle;
     }
 
-    Credit credit() {
+    ConnectionCredit credit() {
         return credit;
     }
 

@@ -56,6 +56,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         /** The socket is writable again. */
         record Writable() implements Event {}
 
+        /** The initiator has read from a backlog of responses, which a ping cannot overtake. */
+        record OutputProgress() implements Event {}
+
         /** A second has passed. */
         record Tick() implements Event {}
 
@@ -140,6 +143,11 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             case Event.Writable() -> {
                 if (connection != null) {
                     connection.credit().admit();
+                }
+            }
+            case Event.OutputProgress() -> {
+                if (state == State.LOGGED_IN) {
+                    ticks = 0;
                 }
             }
             case Event.Tick() -> onTick();

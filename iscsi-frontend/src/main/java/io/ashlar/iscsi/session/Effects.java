@@ -2,9 +2,10 @@ package io.ashlar.iscsi.session;
 
 import io.ashlar.common.Payload;
 import io.ashlar.iscsi.pdu.TargetPdu;
+import io.ashlar.volume.HostOutput;
 
 /** Output of a connection's state machine; the transport executes the calls in order. */
-public interface Effects {
+public interface Effects extends HostOutput {
     /** Sends a PDU. */
     void send(TargetPdu pdu, Payload data);
 
@@ -16,7 +17,4 @@ public interface Effects {
 
     /** Stops reading, and closes the socket after all pending output is written. */
     void close();
-
-    /** Whether the socket's unsent output is below its high-water mark. */
-    boolean isWritable();
 }

@@ -15,6 +15,7 @@ import io.ashlar.iscsi.pdu.ScsiCommandPdu;
 import io.ashlar.iscsi.scsi.task.ScsiStatus;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import io.ashlar.iscsi.scsi.task.Sense;
+import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *      └──────────────┴─ aborted ────────┴──────────────┴───────▲
  * </pre>
  */
-final class Task implements ScsiTask {
+final class Task implements ScsiTask, ConnectionCredit.Holder {
     private static final long NOT_SUBMITTED = -1;
     private static final byte[] NONE = new byte[0];
 
@@ -87,7 +88,7 @@ final class Task implements ScsiTask {
     private @Nullable Runnable ending;
 
     /** Memory charged to both the connection's and the node's budget. */
-    private long credit;
+    private int credit;
 
     /**
      * Memory for unsolicited data, charged to the node's budget only: such data cannot wait, and
@@ -197,15 +198,14 @@ final class Task implements ScsiTask {
      */
     private boolean allocateBuffer(int bytes) {
         int all = (int) Math.min(offeredBytes(), IoRequest.TRANSFER_BYTES_MAX);
-        if (bytes < all && session.beginsAtOnce(command) && connection.credit().tryTake(all)) {
-            if (session.memory().tryTake(all)) {
-                credit = all;
-                useBuffer(new byte[all]);
-                return true;
-            }
-            connection.credit().release(all);
+        if (bytes < all
+                && session.beginsAtOnce(command)
+                && connection.credit().tryTake(this, all)) {
+            useBuffer(new byte[all]);
+            return true;
         }
-        if (!session.memory().tryTake(bytes)) {
+        boolean isWhole = bytes == all && session.beginsAtOnce(command);
+        if (!(isWhole ? session.memory().tryTakeWhole(bytes) : session.memory().tryTake(bytes))) {
             return false;
         }
         unsolicitedBytes = bytes;
@@ -294,7 +294,7 @@ final class Task implements ScsiTask {
         if (buffer.length >= wanted || dataError != null) {
             begin();
         } else {
-            take(wanted - (int) credit, this::begin);
+            connection.credit().take(this, wanted - credit, this::begin);
         }
     }
 
@@ -393,7 +393,7 @@ final class Task implements ScsiTask {
     @Override
     public void reserve(int bytes, Runnable next) {
         discardData();
-        take(bytes, next);
+        connection.credit().take(this, bytes, next);
     }
 
     /** Discards the data received so far and any that follows. */
@@ -405,20 +405,11 @@ final class Task implements ScsiTask {
         }
     }
 
-    private void take(int bytes, Runnable next) {
-        connection.credit().take(this, bytes, () -> onCredit(bytes, next));
-    }
-
     private void releaseCredit() {
         releaseUnsolicited();
-        long bytes = credit;
+        int bytes = credit;
         credit = 0;
-        if (bytes > 0) {
-            session.memory().release(bytes);
-        }
-        connection
-                .credit()
-                .release(bytes); // even for 0 bytes: tasks queued behind this one may proceed
+        connection.credit().release(bytes);
     }
 
     private void releaseUnsolicited() {
@@ -429,19 +420,9 @@ final class Task implements ScsiTask {
         }
     }
 
-    /** Called by {@link Credit}: the task holds these bytes until it completes. */
-    void credited(long bytes) {
+    @Override
+    public void credited(int bytes) {
         credit += bytes;
-    }
-
-    private void onCredit(long bytes, Runnable next) {
-        if (session.memory().tryTake(bytes)) {
-            next.run();
-            return;
-        }
-        credit -= bytes;
-        connection.credit().release(bytes);
-        noMemory();
     }
 
     private void noMemory() {
@@ -628,21 +609,26 @@ final class Task implements ScsiTask {
             discardData();
             return;
         }
-        abandon();
+        stop();
         if (!isBackground) {
             how.run();
         }
+        releaseCredit(); // after the response is charged, so that its memory is always counted
     }
 
     /** Stops the task without a status, and without waiting for its I/O in flight. */
     void abandon() {
         if (!over) {
-            over = true;
-            afterData = null;
-            ending = null;
-            session.forget(this);
+            stop();
             releaseCredit();
         }
+    }
+
+    private void stop() {
+        over = true;
+        afterData = null;
+        ending = null;
+        session.forget(this);
     }
 
     /** R2T and Data-In PDUs so far. */

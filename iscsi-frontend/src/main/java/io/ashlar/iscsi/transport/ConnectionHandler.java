@@ -44,6 +44,9 @@ final class ConnectionHandler extends SocketHandler<TargetPdu> implements Effect
 
     @Override
     protected void onTick() {
+        if (takeOutputProgress()) {
+            machine.step(new Event.OutputProgress());
+        }
         machine.step(new Event.Tick());
     }
 

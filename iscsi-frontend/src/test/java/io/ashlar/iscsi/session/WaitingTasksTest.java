@@ -10,6 +10,7 @@ import io.ashlar.iscsi.pdu.ScsiResponsePdu;
 import io.ashlar.iscsi.pdu.TaskManagementResponsePdu;
 import io.ashlar.iscsi.session.ConnectionMachine.Event;
 import io.ashlar.testsupport.ManualShard;
+import io.ashlar.volume.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,36 @@ final class WaitingTasksTest {
         assertThat(initiator.machine.waitingCount()).isEqualTo(1);
     }
 
-    /** Protects memory: the same where an ORDERED command waits for those before it. */
+    /** Protects hosts on a full node: commands wait for memory instead of failing. */
+    @Test
+    void aReadWaitsForTheNodesMemory() {
+        MemoryBudget.Share others = target.budget().share();
+        others.take(1 << 25);
+        initiator.command(READ_8, 4096, true, false, new byte[0]);
+        shard.advance(1);
+        assertThat(initiator.answers).isEmpty();
+        others.release(1 << 25);
+        shard.advance(1);
+        assertThat(initiator.next(DataInPdu.class).withStatus()).isTrue();
+    }
+
+    /** Protects a slow reader, whose ping is stuck behind its data, from the idle timeout. */
+    @Test
+    void anInitiatorThatReadsItsBacklogIsAlive() {
+        for (int second = 0; second < 60; second++) {
+            if (second % 8 == 0) {
+                initiator.machine.step(new Event.OutputProgress());
+            }
+            initiator.machine.step(new Event.Tick());
+        }
+        assertThat(initiator.closed).isFalse();
+        for (int second = 0; second < 10; second++) {
+            initiator.machine.step(new Event.Tick());
+        }
+        assertThat(initiator.closed).isTrue();
+    }
+
+    /** Protects memory: aborted commands go too where an ORDERED one waits for those before it. */
     @Test
     void abortedCommandsDoNotPileUpBehindOneThatWaitsForItsTurn() {
         initiator.command(WRITE_MIB, MIB, false, true, new byte[0]);

@@ -10,6 +10,8 @@ import io.ashlar.testsupport.Claim;
 import io.ashlar.volume.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ final class FuzzedConnection {
 
     private static final int LUN_BYTES = 256 * 1024;
     private static final int SEGMENT_MAX = 0xFF_FFFF;
+    private static final int BUDGET_BYTES = 1 << 24;
     private static final int ANSWERS_MAX = 20_000;
     private static final int SECONDS_TO_THE_END = 60;
 
@@ -39,13 +42,15 @@ final class FuzzedConnection {
                     new SessionLimits(WINDOW, 4, 1 << 20, 10, 10, 10),
                     new LoginLimits(65_536, 65_536, 16_384, 4, 16_384, 16),
                     new SessionRegistry(),
-                    new MemoryBudget(1 << 24),
+                    new MemoryBudget(BUDGET_BYTES),
                     bytes -> new byte[bytes], // foreseeable, so that a finding can be repeated
                     () -> 0,
                     SessionRules.ALL);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final AnswerStream answers;
+    private final MemoryBudget.Share otherHosts = target.budget().share();
+    private boolean isStalled;
     private int pastLogin;
     private boolean writable = true;
 
@@ -56,6 +61,16 @@ final class FuzzedConnection {
         answers = new AnswerStream(segmentMax == 0 ? SEGMENT_MAX : segmentMax, WINDOW);
         channel.freezeTime();
         channel.config().setAllocator(allocator);
+        channel.pipeline()
+                .addLast(
+                        new ChannelOutboundHandlerAdapter() {
+                            @Override
+                            public void flush(ChannelHandlerContext context) {
+                                if (!isStalled) {
+                                    context.flush();
+                                }
+                            }
+                        });
         channel.pipeline().addLast(new Arrival(target, () -> pastLogin++));
     }
 
@@ -92,14 +107,21 @@ final class FuzzedConnection {
         read(Arrays.copyOfRange(bytes, cut, bytes.length), true);
     }
 
-    /** The initiator stops taking answers, or goes on. */
+    /** The initiator stops reading while other hosts use up the node's memory, or both end. */
     void toggleWritable() {
         boolean isWritable = !writable;
         writable = isWritable;
         // in the event loop, as by a socket; else tasks would run in the middle of others
         channel.eventLoop()
-                .execute(() ->
-                        channel.unsafe().outboundBuffer().setUserDefinedWritability(1, isWritable));
+                .execute(() -> {
+                    isStalled = !isWritable;
+                    if (isStalled) {
+                        otherHosts.take(BUDGET_BYTES);
+                    } else {
+                        otherHosts.release(BUDGET_BYTES);
+                        channel.flush();
+                    }
+                });
         channel.runPendingTasks();
         takeAnswers();
     }
@@ -124,6 +146,9 @@ final class FuzzedConnection {
     /** The connection is cut; then nothing of it may be left. */
     void end() {
         channel.close();
+        if (isStalled) {
+            otherHosts.release(BUDGET_BYTES);
+        }
         channel.runPendingTasks();
         pass(TimeUnit.SECONDS.toNanos(SECONDS_TO_THE_END));
         takeAnswers();

@@ -9,6 +9,8 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.node.startup.NodeSecurity;
 import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.transport.TcpTransport;
+import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeCounters;
 import io.ashlar.volume.VolumeMoves;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -146,6 +148,18 @@ public final class Metrics implements AutoCloseable {
                         () -> security.certificateEnd().getEpochSecond())
                 .baseUnit("seconds")
                 .description("when this node's certificate expires, in Unix time")
+                .register(registry);
+    }
+
+    /** Registers the use of the memory budgets. */
+    public void addMemory(MemoryBudget hosts, TcpTransport transport) {
+        Gauge.builder("ashlar.host.memory", hosts::used)
+                .baseUnit("bytes")
+                .description("data of hosts' commands in progress, and unsent responses")
+                .register(registry);
+        Gauge.builder("ashlar.peer.queue", transport::queuedBytes)
+                .baseUnit("bytes")
+                .description("messages that are queued for other nodes")
                 .register(registry);
     }
 

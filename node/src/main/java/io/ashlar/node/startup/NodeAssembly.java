@@ -85,7 +85,6 @@ import io.ashlar.volume.MoveResult;
 import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeNode;
 import io.ashlar.volume.VolumeService;
-import io.ashlar.volume.VolumeSettings;
 import io.ashlar.volume.VolumeSnapshots;
 import io.ashlar.volume.transport.TransportLoops;
 import java.io.IOException;
@@ -237,7 +236,8 @@ public final class NodeAssembly implements AutoCloseable {
                                 addresses(metadata),
                                 random,
                                 EventLoopShard::haltOnBug,
-                                () -> devices.pendingBytes() > MemoryShares.heapShare(),
+                                MemoryShares.BUDGET_BYTES,
+                                () -> devices.pendingBytes() > MemoryShares.BUDGET_BYTES,
                                 security.map(part -> part.transport(metadata)),
                                 ucx));
         ReplicationNode groups =
@@ -370,7 +370,9 @@ public final class NodeAssembly implements AutoCloseable {
         devices.working().forEach(metrics::add);
         security.ifPresent(metrics::add);
         security.ifPresent(part -> health.add(part::conditions));
-        Targets targets = startTargets(target, volumes.service(), loops, descriptors);
+        MemoryBudget hostMemory = new MemoryBudget(MemoryShares.BUDGET_BYTES);
+        metrics.addMemory(hostMemory, transport);
+        Targets targets = startTargets(target, volumes.service(), loops, descriptors, hostMemory);
         UsageRecorder usage =
                 opened(
                         "usage",
@@ -573,10 +575,13 @@ public final class NodeAssembly implements AutoCloseable {
 
     /** Starts both front ends, which share one node-wide budget for in-flight data. */
     private Targets startTargets(
-            String target, VolumeService volumes, Shards loops, DescriptorBudget descriptors) {
+            String target,
+            VolumeService volumes,
+            Shards loops,
+            DescriptorBudget descriptors,
+            MemoryBudget budget) {
         var addresses = configuration.addresses();
         IscsiLimits limits = MemoryShares.iscsi(descriptors.iscsiConnections());
-        MemoryBudget budget = new MemoryBudget(limits.nodeInFlightBytesMax());
         TransportLoops shared = TransportLoops.of(loops.loops(), loops.listenerType());
         try {
             IscsiTarget iscsi =
@@ -612,44 +617,6 @@ public final class NodeAssembly implements AutoCloseable {
     }
 
     private record Targets(IscsiTarget iscsi, Optional<NvmeTarget> nvme) {}
-
-    /** Limits on in-flight data, derived from the heap size. */
-    private static final class MemoryShares {
-        private static final long MIB = 1 << 20;
-
-        /** A single session may use a third of the budget; further commands wait. */
-        private static final int ALONE_PART = 3;
-
-        private MemoryShares() {}
-
-        /**
-         * Front ends may hold an eighth of the heap. Primaries and backups hold the same data
-         * again, from every sending node. Another eighth may be queued for the disks; beyond that,
-         * peers get backpressure.
-         */
-        static IscsiLimits iscsi(int connectionsMax) {
-            IscsiLimits whole = IscsiLimits.DEFAULT;
-            long node = Math.min(whole.nodeInFlightBytesMax(), heapShare());
-            return new IscsiLimits(
-                    connectionsMax,
-                    whole.halfOpenMax(),
-                    whole.halfOpenPerSourceMax(),
-                    whole.commandWindow(),
-                    Math.min(whole.inFlightBytesMax(), node / ALONE_PART),
-                    node,
-                    whole.loginSeconds(),
-                    whole.idleSeconds(),
-                    whole.answerSeconds());
-        }
-
-        static VolumeSettings volumes() {
-            return VolumeSettings.defaults().withBytesMax(heapShare());
-        }
-
-        private static long heapShare() {
-            return Math.max(16 * MIB, Runtime.getRuntime().maxMemory() / 8);
-        }
-    }
 
     private record Local(
             ProcessId self,

@@ -146,6 +146,7 @@ final class RecoveredGroupsTest {
                 (_, _) -> Optional.empty(),
                 RandomSource.system(),
                 bugs::add,
+                16 << 20,
                 () -> false,
                 Optional.empty(),
                 Optional.empty());

@@ -193,6 +193,7 @@ final class SeveralLoopsTest {
                                             .map(lanes -> lanes.get(lane)),
                             random,
                             bugs::add,
+                            16 << 20,
                             () -> false,
                             Optional.empty(),
                             Optional.empty());

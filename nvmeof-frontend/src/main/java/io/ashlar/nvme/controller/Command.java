@@ -8,6 +8,7 @@ import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.nvme.pdu.FatalError;
 import io.ashlar.nvme.pdu.H2cDataPdu;
 import io.ashlar.nvme.pdu.R2tPdu;
+import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *      └──────────┴─ abandoned ─┴────────▲
  * </pre>
  */
-final class Command {
+final class Command implements ConnectionCredit.Holder {
     private static final long NOT_SUBMITTED = -1;
     private static final byte[] NONE = {};
 
@@ -79,7 +80,8 @@ final class Command {
         return queue.controller();
     }
 
-    boolean isOver() {
+    @Override
+    public boolean isOver() {
         return over;
     }
 
@@ -97,8 +99,7 @@ final class Command {
         } else if (entry.sglLength() != bytes) {
             dataStatus = Status.DATA_LENGTH_INVALID;
         } else {
-            queue.credit().takeAnyway(bytes);
-            credited(bytes);
+            queue.credit().takeAnyway(this, bytes);
             useBuffer(bytes);
             area.use(buffer, 0, sums);
             return;
@@ -201,14 +202,12 @@ final class Command {
      */
     Payload detachReceived() {
         Payload data = received();
-        int bytes = credit;
-        credit = 0;
-        queue.credit().release(bytes);
+        releaseCredit();
         return data;
     }
 
-    /** Called by {@link Credit}: the command holds these bytes until it completes. */
-    void credited(int bytes) {
+    @Override
+    public void credited(int bytes) {
         credit += bytes;
     }
 
@@ -355,21 +354,30 @@ final class Command {
             ending = how;
             return;
         }
-        abandon();
+        stop();
         how.run();
+        releaseCredit(); // after the response is charged, so that its memory is always counted
     }
 
     /** Stops the command without a status, and without waiting for its I/O in flight. */
     void abandon() {
         if (!over) {
-            over = true;
-            afterData = null;
-            ending = null;
-            queue.forget(this);
-            setRunning(false);
-            int bytes = credit;
-            credit = 0;
-            queue.credit().release(bytes);
+            stop();
+            releaseCredit();
         }
+    }
+
+    private void stop() {
+        over = true;
+        afterData = null;
+        ending = null;
+        queue.forget(this);
+        setRunning(false);
+    }
+
+    private void releaseCredit() {
+        int bytes = credit;
+        credit = 0;
+        queue.credit().release(bytes);
     }
 }

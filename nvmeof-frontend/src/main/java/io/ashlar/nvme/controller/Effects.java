@@ -3,9 +3,10 @@ package io.ashlar.nvme.controller;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
 import io.ashlar.nvme.pdu.ControllerPdu;
+import io.ashlar.volume.HostOutput;
 
 /** Output of a connection's state machine; the transport executes the calls in order. */
-public interface Effects {
+public interface Effects extends HostOutput {
     /** Sends a PDU. */
     void send(ControllerPdu pdu, Payload data);
 
@@ -17,9 +18,6 @@ public interface Effects {
 
     /** Stops or resumes reading the socket. What was read already is still decoded. */
     void pauseReading(boolean isPaused);
-
-    /** Whether the socket's unsent output is below its high-water mark. */
-    boolean isWritable();
 
     /**
      * Reads the socket immediately, without waiting for readiness, and passes the result to the

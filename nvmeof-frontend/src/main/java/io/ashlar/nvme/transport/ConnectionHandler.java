@@ -204,7 +204,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
     private void writeOutput(TlsSession session) {
         ByteBuf records = session.output(channel().alloc());
         if (records != null) {
-            channel().write(records);
+            writeToChannel(records);
         }
     }
 }

@@ -85,6 +85,11 @@ abstract class FrameDecoder extends ChannelInboundHandlerAdapter
         return silentTicks == 0;
     }
 
+    /** The ticks since bytes last arrived. */
+    final int silentTicks() {
+        return silentTicks;
+    }
+
     /** Whether the handshake has completed. */
     abstract boolean isEstablished();
 

@@ -2,6 +2,7 @@ package io.ashlar.replication.transport;
 
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
+import io.ashlar.replication.PeerTransport.Lane;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -16,12 +17,16 @@ final class OutgoingConnection extends FrameDecoder {
     /** Maximum bytes written to the link per event loop iteration, for fairness. */
     private static final int DRAIN_BYTES_MAX = 4 * 1024 * 1024;
 
+    /** Keepalives and ticks have the same period, so a tick may pass without one. */
+    private static final int ALIVE_TICKS = 2;
+
     private final OutgoingStream stream;
     private final Hello hello;
     private @Nullable SendQueue queue;
     private ArrayDeque<ByteBuf> batch = new ArrayDeque<>();
     private final OutgoingUpgrade upgrade;
     private boolean draining;
+    private boolean hasUserTimeout = true;
 
     OutgoingConnection(OutgoingStream stream, Hello hello) {
         this.stream = stream;
@@ -89,6 +94,19 @@ final class OutgoingConnection extends FrameDecoder {
         super.onTick();
         if (isEstablished() && !isEnded()) {
             upgrade.onTick(wasHeard);
+            updateUserTimeout();
+        }
+    }
+
+    /**
+     * Linux applies the user timeout also to a closed receive window, so backpressure would end the
+     * stream. It is therefore off while the peer's keepalives arrive.
+     */
+    private void updateUserTimeout() {
+        boolean isWanted = hello.lane() != Lane.DATA || silentTicks() > ALIVE_TICKS;
+        if (isWanted != hasUserTimeout) {
+            hasUserTimeout = isWanted;
+            TransportLane.setUserTimeout(channel(), isWanted);
         }
     }
 

@@ -72,12 +72,18 @@ final class OutgoingStream {
             case WAKE -> runOnLoop(now.connection::drain);
             case CLOSED -> false;
             case OVERFLOW -> {
+                long queued = lane.settings().queues().bytes();
                 runOnLoop(() ->
-                        now.connection.end(
-                                "too slow: " + lane.settings().queueBytesMax() + " bytes queued"));
+                        now.connection.end("too slow: " + queued + " bytes queued for all peers"));
                 yield false;
             }
         };
+    }
+
+    /** Returns the established stream's queue, or null. Thread-safe. */
+    @Nullable SendQueue queue() {
+        Established now = established;
+        return now == null ? null : now.queue;
     }
 
     private boolean runOnLoop(Runnable task) {
@@ -112,7 +118,7 @@ final class OutgoingStream {
     }
 
     SendQueue newQueue() {
-        return new SendQueue(lane.settings().queueBytesMax());
+        return new SendQueue(lane.settings().queues());
     }
 
     void connect() {

@@ -3,6 +3,8 @@ package io.ashlar.replication.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * each. Large ones are not copied.
  */
 final class SendQueue {
-    /** Maximum queued bytes. A peer that falls further behind is disconnected. */
-    static final long BYTES_MAX = 64L * 1024 * 1024;
+    /** A queue that is longer than this has a backlog. */
+    static final long BACKLOG_BYTES = 1024 * 1024;
 
     /** Accounted per buffer in addition to its capacity, so that small buffers count too. */
     private static final int FRAME_OVERHEAD_BYTES = 256;
@@ -34,22 +36,36 @@ final class SendQueue {
         QUEUED,
         /** The stream is closed. */
         CLOSED,
-        /** The frame exceeded the limit, and the queue is now closed. */
+        /** The frame exceeded the node's limit, and the queue is now closed. */
         OVERFLOW
     }
 
-    private final long bytesMax;
+    /** A buffer that joined a backlog, by the value of {@link #written} once it is written. */
+    private record Arrival(long position, long nanos) {}
+
+    private record Waiter(long position, Runnable task) {}
+
+    private final QueueMemory memory;
+    private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
+    private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
     /** The last queued buffer, if it collects small frames. */
     private @Nullable ByteBuf shared;
 
-    private long bytes;
+    /** The cost of all buffers that were written. */
+    private long written;
+
+    /** Changed under the lock. */
+    private volatile long bytes;
+
     private boolean awake;
     private boolean closed;
+    private boolean isReleased;
 
-    SendQueue(long bytesMax) {
-        this.bytesMax = bytesMax;
+    SendQueue(QueueMemory memory) {
+        this.memory = memory;
+        memory.onOpened();
     }
 
     /** Adds a sealed frame. The caller still owns it, but must not modify its body. */
@@ -77,13 +93,17 @@ final class SendQueue {
     }
 
     private Offer add(ByteBuf frames) {
-        if (bytes + cost(frames) > bytesMax) {
+        if (!memory.tryTake(bytes, cost(frames))) {
             closed = true;
             shared = null;
             frames.release();
             return Offer.OVERFLOW;
         }
-        bytes += cost(frames);
+        long total = bytes + cost(frames);
+        bytes = total;
+        if (total > BACKLOG_BYTES) {
+            arrivals.add(new Arrival(written + total, System.nanoTime()));
+        }
         waiting.add(frames);
         Offer offer = awake ? Offer.QUEUED : Offer.WAKE;
         awake = true;
@@ -106,20 +126,72 @@ final class SendQueue {
     }
 
     /** Accounts for frames, of this total cost, that were written to the socket. */
-    synchronized void onWritten(long cost) {
-        bytes -= cost;
+    void onWritten(long cost) {
+        List<Runnable> due;
+        synchronized (this) {
+            if (isReleased) {
+                return;
+            }
+            long before = bytes;
+            bytes = before - cost;
+            written += cost;
+            memory.release(cost);
+            while (!arrivals.isEmpty() && arrivals.getFirst().position <= written) {
+                arrivals.removeFirst();
+            }
+            due = takeWaiters(written);
+        }
+        due.forEach(Runnable::run);
+    }
+
+    private List<Runnable> takeWaiters(long position) {
+        if (waiters.isEmpty()) {
+            return List.of();
+        }
+        List<Runnable> due = new ArrayList<>();
+        while (!waiters.isEmpty() && waiters.getFirst().position <= position) {
+            due.add(waiters.removeFirst().task);
+        }
+        return due;
+    }
+
+    /** Runs a task once the present backlog, if there is one, is written or dropped. */
+    void whenSent(Runnable task) {
+        if (bytes > BACKLOG_BYTES) {
+            synchronized (this) {
+                if (bytes > BACKLOG_BYTES) {
+                    waiters.add(new Waiter(written + bytes, task));
+                    return;
+                }
+            }
+        }
+        task.run();
+    }
+
+    /** The age of the oldest buffer in the backlog; 0 if there is none. */
+    synchronized long backlogNanos() {
+        return arrivals.isEmpty() ? 0 : System.nanoTime() - arrivals.getFirst().nanos;
     }
 
     /** Closes the queue and drops its contents. */
     void close() {
         ArrayDeque<ByteBuf> dropped;
+        List<Runnable> due;
         synchronized (this) {
+            if (!isReleased) {
+                isReleased = true;
+                memory.onClosed(bytes);
+            }
+            bytes = 0;
+            arrivals.clear();
+            due = takeWaiters(Long.MAX_VALUE);
             closed = true;
             shared = null;
             dropped = waiting;
             waiting = new ArrayDeque<>();
         }
         dropped.forEach(ByteBuf::release);
+        due.forEach(Runnable::run);
     }
 
     static int cost(ByteBuf frames) {

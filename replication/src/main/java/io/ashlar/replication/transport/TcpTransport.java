@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * incarnation must increase with each process.
  *
  * <p>A broken stream reconnects after 25 to 500 ms. A stream is closed if the peer sends nothing
- * for 5 s, or if 64 MiB are queued for it.
+ * for 5 s, or as a last resort if the queues exceed the limit of {@link QueueMemory}.
  */
 public final class TcpTransport implements PeerTransport, AutoCloseable {
     /** Size of the table of recent body sizes, which is indexed by type modulo this size. */
@@ -90,6 +90,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
      * @param random for jitter; must be thread-safe
      * @param onBug receives a family's exception, on the calling thread; in production {@link
      *     EventLoopShard#haltOnBug}
+     * @param budgetBytes see {@link #budgetBytes}
      * @param isOverloaded whether so many writes are pending that the data lane must apply
      *     backpressure; called frequently, from several threads
      * @param tls empty if the cluster is open
@@ -105,6 +106,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
             PeerAddresses addresses,
             RandomSource random,
             Consumer<Throwable> onBug,
+            long budgetBytes,
             BooleanSupplier isOverloaded,
             Optional<TransportTls> tls,
             Optional<Ucx> ucx) {
@@ -115,7 +117,7 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                         addresses,
                         random,
                         onBug,
-                        SendQueue.BYTES_MAX,
+                        QueueMemory.forBudget(budgetBytes),
                         isOverloaded,
                         tls,
                         ucx),
@@ -330,6 +332,38 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
                 frame.release();
             }
         }
+    }
+
+    @Override
+    public long budgetBytes() {
+        return settings.queues().budgetBytes();
+    }
+
+    /** Returns the bytes in all send queues. Thread-safe. */
+    public long queuedBytes() {
+        return settings.queues().bytes();
+    }
+
+    @Override
+    public void whenSent(NodeId to, Runnable task) {
+        SendQueue queue = dataQueue(to);
+        if (queue == null) {
+            task.run();
+        } else {
+            queue.whenSent(task);
+        }
+    }
+
+    @Override
+    public long backlogNanos(NodeId to) {
+        SendQueue queue = dataQueue(to);
+        return queue == null ? 0 : queue.backlogNanos();
+    }
+
+    private @Nullable SendQueue dataQueue(NodeId to) {
+        Started parts = started;
+        OutgoingStream stream = parts == null ? null : stream(parts, Lane.DATA, to);
+        return stream == null ? null : stream.queue();
     }
 
     private @Nullable OutgoingStream stream(Started parts, Lane lane, NodeId to) {

@@ -250,10 +250,17 @@ final class TransportLane {
                                 connection,
                                 new AdaptiveRecvByteBufAllocator(
                                         READ_BYTES_MIN, READ_BYTES_INITIAL, READ_BYTES_MAX)));
-        if (EventLoops.EPOLL) {
-            // Without this, the kernel retransmits to a powered-off host for 15 minutes. Keepalives
-            // also detect that, but later.
-            channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, USER_TIMEOUT_MILLIS);
+        setUserTimeout(channel, true);
+    }
+
+    /**
+     * Without the timeout, the kernel retransmits to a powered-off host for 15 minutes. Keepalives
+     * also detect that, but later.
+     */
+    static void setUserTimeout(Channel channel, boolean isOn) {
+        if (EventLoops.EPOLL && channel.isOpen()) {
+            channel.config()
+                    .setOption(EpollChannelOption.TCP_USER_TIMEOUT, isOn ? USER_TIMEOUT_MILLIS : 0);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  *
  * @param random for reconnect jitter; must be thread-safe
  * @param onBug receives exceptions from a {@link io.ashlar.replication.MessageFamily}
- * @param queueBytesMax maximum queued bytes per stream
+ * @param queues accounts for the send queues of all streams
  * @param isOverloaded whether the data lane must apply backpressure; called frequently, from
  *     several threads
  * @param tls empty if the cluster is open
@@ -24,7 +24,7 @@ record TransportSettings(
         PeerAddresses addresses,
         RandomSource random,
         Consumer<Throwable> onBug,
-        long queueBytesMax,
+        QueueMemory queues,
         BooleanSupplier isOverloaded,
         Optional<TransportTls> tls,
         Optional<Ucx> ucx) {}

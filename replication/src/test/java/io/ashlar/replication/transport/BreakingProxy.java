@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /** A cable between two nodes that can be cut, or go dead without a word. */
 final class BreakingProxy implements AutoCloseable {
@@ -20,6 +21,7 @@ final class BreakingProxy implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile InetSocketAddress target;
     private volatile boolean dead;
+    private volatile boolean isTrickling;
     private volatile String watched = "";
     private volatile boolean hasSeenText;
 
@@ -38,6 +40,11 @@ final class BreakingProxy implements AutoCloseable {
     /** Connections stay up, but nothing passes any more. */
     void stopReading() {
         dead = true;
+    }
+
+    /** Forwards so little that both ends hear each other, but a full TCP window stays closed. */
+    void trickle(boolean isOn) {
+        isTrickling = isOn;
     }
 
     void watchFor(String text) {
@@ -72,7 +79,7 @@ final class BreakingProxy implements AutoCloseable {
     }
 
     private void copy(Socket from, Socket to) {
-        byte[] buffer = new byte[8192];
+        byte[] buffer = new byte[isTrickling ? 512 : 8192];
         try (from;
                 to) {
             InputStream in = from.getInputStream();
@@ -87,6 +94,9 @@ final class BreakingProxy implements AutoCloseable {
                     hasSeenText = true;
                 }
                 out.write(buffer, 0, n);
+                if (isTrickling && closed.await(1, TimeUnit.SECONDS)) {
+                    return;
+                }
             }
         } catch (IOException | InterruptedException _) {
             // cut, by a test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,10 +16,14 @@ class SendQueueTest {
         return Unpooled.buffer(bytes).writeZero(bytes);
     }
 
+    private static SendQueue queue(long bytesMax) {
+        return new SendQueue(new QueueMemory(bytesMax, bytesMax));
+    }
+
     /** One wake-up per batch is what keeps sending cheap; a missing one would strand messages. */
     @Test
     void theLoopIsWokenOncePerBatch() {
-        SendQueue queue = new SendQueue(1 << 20);
+        SendQueue queue = queue(1 << 20);
         assertThat(queue.offer(frame(100))).isEqualTo(SendQueue.Offer.WAKE);
         assertThat(queue.offer(frame(100))).isEqualTo(SendQueue.Offer.QUEUED);
         ArrayDeque<ByteBuf> batch = queue.take(new ArrayDeque<>());
@@ -34,7 +39,7 @@ class SendQueueTest {
     /** A small frame must not overtake a large one by joining an earlier buffer. */
     @Test
     void smallFramesShareBuffersInOrder() {
-        SendQueue queue = new SendQueue(1 << 20);
+        SendQueue queue = queue(1 << 20);
         List.of(100, 101, LARGE, 102, 4200, 4200, 103).forEach(bytes -> queue.offer(frame(bytes)));
         ArrayDeque<ByteBuf> batch = queue.take(new ArrayDeque<>());
         assertThat(batch)
@@ -47,7 +52,7 @@ class SendQueueTest {
     @Test
     void aFrameOverTheLimitClosesTheQueue() {
         ByteBuf first = frame(LARGE);
-        SendQueue queue = new SendQueue(2L * SendQueue.cost(first));
+        SendQueue queue = queue(2L * SendQueue.cost(first));
         queue.offer(first);
         queue.offer(frame(LARGE));
         queue.onWritten(SendQueue.cost(first));
@@ -60,10 +65,48 @@ class SendQueueTest {
         assertThat(first.refCnt()).isOne();
     }
 
+    /** The limit is the node's, and a short queue is not closed for a long one. */
+    @Test
+    void onlyALongQueueOverflows() {
+        QueueMemory memory = new QueueMemory(0, 10L * SendQueue.cost(frame(LARGE)));
+        SendQueue slow = new SendQueue(memory);
+        SendQueue other = new SendQueue(memory);
+        for (int i = 0; i < 10; i++) {
+            assertThat(slow.offer(frame(LARGE))).isNotEqualTo(SendQueue.Offer.OVERFLOW);
+        }
+        assertThat(other.offer(frame(LARGE))).isEqualTo(SendQueue.Offer.WAKE);
+        assertThat(slow.offer(frame(LARGE))).isEqualTo(SendQueue.Offer.OVERFLOW);
+        slow.close();
+        other.close();
+        other.onWritten(SendQueue.cost(frame(LARGE)));
+        assertThat(memory.bytes()).isZero();
+    }
+
+    /** Memory that is reserved for a reply is released when the reply has left, and only then. */
+    @Test
+    void tasksRunOnceTheBacklogBeforeThemIsGone() {
+        SendQueue queue = queue(1 << 30);
+        int large = (int) SendQueue.BACKLOG_BYTES;
+        List<String> ran = new ArrayList<>();
+        queue.whenSent(() -> ran.add("at once"));
+        assertThat(queue.backlogNanos()).isZero();
+        for (String name : List.of("first", "second")) {
+            queue.offer(frame(large));
+            queue.whenSent(() -> ran.add(name));
+        }
+        assertThat(ran).containsExactly("at once");
+        assertThat(queue.backlogNanos()).isPositive();
+        queue.onWritten(SendQueue.cost(frame(large)));
+        assertThat(ran).containsExactly("at once", "first");
+        queue.close();
+        assertThat(ran).containsExactly("at once", "first", "second");
+        assertThat(queue.backlogNanos()).isZero();
+    }
+
     /** A stream that ended must not keep what it will never send. */
     @Test
     void closingReleasesWhatWaits() {
-        SendQueue queue = new SendQueue(1 << 20);
+        SendQueue queue = queue(1 << 20);
         ByteBuf waiting = frame(LARGE);
         queue.offer(waiting);
         assertThat(waiting.refCnt()).isEqualTo(2);

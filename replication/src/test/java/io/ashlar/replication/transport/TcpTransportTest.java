@@ -220,13 +220,39 @@ class TcpTransportTest {
         }
     }
 
+    /** Backpressure closes the TCP window, which must not trigger the sender's user timeout. */
+    @Test
+    void aStreamSurvivesLongBackpressure() throws Exception {
+        try (TestCluster cluster = new TestCluster();
+                BreakingProxy proxy = new BreakingProxy()) {
+            var first = cluster.start(1, 1);
+            var second = cluster.create(2, 1, TestCluster.CLUSTER, TestCluster.QUEUE_BYTES);
+            second.transport.start();
+            proxy.target(second.transport.address(Lane.DATA));
+            proxy.trickle(true);
+            cluster.publish(node(2), proxy.address());
+            first.transport.peers(List.of(node(2)));
+            await(() -> first.data.streams.size() == 1);
+            int count = 10;
+            for (int i = 0; i < count; i++) {
+                Note note = new Note(i, new byte[1 << 20]);
+                assertThat(first.transport.send(Lane.DATA, node(2), note)).isTrue();
+            }
+            long end = clock.nanos() + 8_000_000_000L;
+            await(() -> clock.nanos() - end > 0);
+            proxy.trickle(false);
+            await(() -> second.data.count.get() == count || first.data.streams.size() > 1);
+            assertThat(first.data.streams).containsExactly("+" + second.id());
+        }
+    }
+
     /** A tail may be lost with a stream, but order and uniqueness hold over many of them. */
     @Test
     void nothingComesTwiceOverReconnects() throws Exception {
         try (TestCluster cluster = new TestCluster();
                 BreakingProxy proxy = new BreakingProxy()) {
             var first = cluster.start(1, 1);
-            var second = cluster.create(2, 1, TestCluster.CLUSTER, SendQueue.BYTES_MAX);
+            var second = cluster.create(2, 1, TestCluster.CLUSTER, TestCluster.QUEUE_BYTES);
             second.transport.start();
             proxy.target(second.transport.address(Lane.DATA));
             cluster.publish(node(2), proxy.address());
@@ -260,7 +286,7 @@ class TcpTransportTest {
     void anAnswerLostWithTheStreamBackIsAskedForAgain() throws Exception {
         try (TestCluster cluster = new TestCluster();
                 BreakingProxy back = new BreakingProxy()) {
-            var first = cluster.create(1, 1, TestCluster.CLUSTER, SendQueue.BYTES_MAX);
+            var first = cluster.create(1, 1, TestCluster.CLUSTER, TestCluster.QUEUE_BYTES);
             first.transport.start();
             back.target(first.transport.address(Lane.DATA));
             cluster.publish(node(1), back.address());
@@ -349,6 +375,7 @@ class TcpTransportTest {
                             (_, _) -> Optional.empty(),
                             RandomSource.system(),
                             EventLoopShard::haltOnBug,
+                            TestCluster.QUEUE_BYTES,
                             () -> false,
                             Optional.empty(),
                             Optional.empty());
@@ -368,7 +395,7 @@ class TcpTransportTest {
                 BreakingProxy proxy = new BreakingProxy()) {
             var first = cluster.create(1, 1, TestCluster.CLUSTER, 4 * 1024 * 1024);
             cluster.start(first);
-            var second = cluster.create(2, 1, TestCluster.CLUSTER, SendQueue.BYTES_MAX);
+            var second = cluster.create(2, 1, TestCluster.CLUSTER, TestCluster.QUEUE_BYTES);
             second.transport.start();
             proxy.target(second.transport.address(Lane.DATA));
             cluster.publish(node(2), proxy.address());
@@ -392,7 +419,7 @@ class TcpTransportTest {
         try (TestCluster cluster = new TestCluster();
                 BreakingProxy proxy = new BreakingProxy()) {
             var first = cluster.start(1, 1);
-            var second = cluster.create(2, 1, TestCluster.CLUSTER, SendQueue.BYTES_MAX);
+            var second = cluster.create(2, 1, TestCluster.CLUSTER, TestCluster.QUEUE_BYTES);
             second.transport.start();
             proxy.target(second.transport.address(Lane.DATA));
             cluster.publish(node(2), proxy.address());

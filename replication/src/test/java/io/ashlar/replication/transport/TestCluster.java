@@ -21,6 +21,7 @@ import org.awaitility.Awaitility;
 /** Transports of one JVM that find each other on loopback addresses. */
 final class TestCluster implements AutoCloseable {
     static final UUID CLUSTER = new UUID(7, 9);
+    static final long QUEUE_BYTES = 64 << 20;
     private static final InetSocketAddress ANY =
             new InetSocketAddress(System.getProperty("ashlar.test.address", "127.0.0.1"), 0);
     private static final Duration TIMEOUT =
@@ -75,7 +76,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Peer start(int node, long incarnation, Optional<TransportTls> tls, Optional<Ucx> ucx) {
-        Peer peer = create(node, incarnation, CLUSTER, SendQueue.BYTES_MAX, tls, ucx);
+        Peer peer = create(node, incarnation, CLUSTER, QUEUE_BYTES, tls, ucx);
         start(peer);
         return peer;
     }
@@ -96,7 +97,7 @@ final class TestCluster implements AutoCloseable {
                                         .map(lanes -> lanes.get(lane)),
                         RandomSource.system(),
                         bugs::add,
-                        queueBytesMax,
+                        new QueueMemory(queueBytesMax, queueBytesMax),
                         isLaden::get,
                         tls,
                         ucx);
@@ -108,7 +109,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     Peer start(int node, long incarnation) {
-        Peer peer = create(node, incarnation, CLUSTER, SendQueue.BYTES_MAX);
+        Peer peer = create(node, incarnation, CLUSTER, QUEUE_BYTES);
         start(peer);
         return peer;
     }

@@ -36,6 +36,8 @@ public final class SimTransport implements PeerTransport {
     private long lastNumber;
     private long sentCount;
     private boolean started;
+    private long budgetBytes = Integer.MAX_VALUE;
+    private long backlogNanos;
 
     SimTransport(SimNetwork network, SimProcess process) {
         this.network = network;
@@ -54,6 +56,31 @@ public final class SimTransport implements PeerTransport {
 
     SimShard shard() {
         return shard;
+    }
+
+    /** Reports a small budget and a constant backlog. Call it before the program starts. */
+    public void congest(long newBudgetBytes, long newBacklogNanos) {
+        budgetBytes = newBudgetBytes;
+        backlogNanos = newBacklogNanos;
+    }
+
+    @Override
+    public long budgetBytes() {
+        return budgetBytes;
+    }
+
+    @Override
+    public void whenSent(NodeId to, Runnable task) {
+        if (backlogNanos == 0) {
+            task.run();
+        } else {
+            shard.schedule(backlogNanos, task);
+        }
+    }
+
+    @Override
+    public long backlogNanos(NodeId to) {
+        return backlogNanos;
     }
 
     @Override

@@ -382,6 +382,9 @@ public final class IscsiSession implements AutoCloseable {
                                     pending.dataInPdus,
                                     pending.dataInBytes));
         }
+        if (pending.dataInPdus == 0) {
+            pending.dataIn = new byte[pending.command.dataInBytes()];
+        }
         if (pdu.dataBytes() > pending.dataIn.length - offset) {
             throw new ProtocolViolation("more data than asked for: " + pdu);
         }
@@ -410,11 +413,12 @@ public final class IscsiSession implements AutoCloseable {
         int missing = underflow ? pdu.int32(44) : 0;
         if (status == ScsiResult.GOOD
                 && !overflow
-                && pending.dataInBytes != pending.dataIn.length - missing
+                && pending.dataInBytes != pending.command.dataInBytes() - missing
                 && pending.command.isRead()) {
             throw new ProtocolViolation(
                     "%d of %d bytes read, residual %d"
-                            .formatted(pending.dataInBytes, pending.dataIn.length, missing));
+                            .formatted(
+                                    pending.dataInBytes, pending.command.dataInBytes(), missing));
         }
         byte[] dataIn =
                 pending.dataInBytes == pending.dataIn.length

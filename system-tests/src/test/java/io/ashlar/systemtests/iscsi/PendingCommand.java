@@ -12,7 +12,10 @@ public final class PendingCommand {
     final ScsiCommand command;
     final int initiatorTaskTag;
     final int cmdSn;
-    final byte[] dataIn;
+
+    /** Allocated when the first data arrives, so that deep queues need little memory. */
+    byte[] dataIn = {};
+
     final CompletableFuture<ScsiResult> outcome = new CompletableFuture<>();
     int dataInBytes;
     int dataInPdus;
@@ -22,7 +25,6 @@ public final class PendingCommand {
         this.command = command;
         this.initiatorTaskTag = initiatorTaskTag;
         this.cmdSn = cmdSn;
-        this.dataIn = new byte[command.dataInBytes()];
     }
 
     public boolean isDone() {

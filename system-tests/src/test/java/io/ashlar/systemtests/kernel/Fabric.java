@@ -121,6 +121,24 @@ final class Fabric implements AutoCloseable {
         };
     }
 
+    /** Limits the sum of the nodes' traffic to one TCP port, until the result is closed. */
+    AutoCloseable limit(int port, long bytesPerSecond) throws IOException, InterruptedException {
+        // The nodes' addresses are local, so they reach each other through the loopback device.
+        tc("qdisc add dev lo root handle 1: htb");
+        tc(
+                "class add dev lo parent 1: classid 1:1 htb rate %dbps burst 256k cburst 256k quantum 65536"
+                        .formatted(bytesPerSecond));
+        tc("qdisc add dev lo parent 1:1 pfifo limit 1000");
+        tc(
+                "filter add dev lo parent 1: protocol ip u32 match ip dport %d 0xffff flowid 1:1"
+                        .formatted(port));
+        return () -> tc("qdisc del dev lo root");
+    }
+
+    private void tc(String arguments) throws IOException, InterruptedException {
+        run(List.of("tc", "-n", namespace), arguments).orThrow();
+    }
+
     /** Where the guest reaches this process. */
     InetAddress testAddress() {
         return InetAddress.ofLiteral(NETWORK + TEST);

@@ -37,7 +37,7 @@ public final class NvmeController implements AutoCloseable {
     /**
      * @param timeout for each answer; after it the controller must be closed
      */
-    NvmeController(InetSocketAddress port, String subsystem, String host, Duration timeout)
+    public NvmeController(InetSocketAddress port, String subsystem, String host, Duration timeout)
             throws IOException {
         admin = new NvmeQueue(port, timeout);
         NvmeQueue opened = null;
@@ -123,6 +123,16 @@ public final class NvmeController implements AutoCloseable {
     /** Retries after path errors. */
     public byte[] read(int namespace, long block, int bytes) throws IOException {
         return retrying(transfer(0x02, namespace, block, bytes), NONE, bytes).data();
+    }
+
+    /** Sends a read without waiting for it; at most 32 may be outstanding. */
+    public void submitRead(int namespace, long block, int bytes) throws IOException {
+        io.send(io.capsule(transfer(0x02, namespace, block, bytes), NONE, bytes));
+    }
+
+    /** Returns the data of the submitted read that completes next. */
+    public byte[] nextRead() throws IOException {
+        return succeeded(io.completion()).data();
     }
 
     /** A write of which the network still holds the end. */

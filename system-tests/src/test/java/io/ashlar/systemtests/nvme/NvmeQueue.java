@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 
-/** One connection of a host, without digests, with one command in flight at a time. */
+/** One connection of a host, without digests. Completions are not matched to commands. */
 final class NvmeQueue implements AutoCloseable {
     private static final int INITIALIZE_BYTES = 128;
     private static final int COMMON_HEADER_BYTES = 8;

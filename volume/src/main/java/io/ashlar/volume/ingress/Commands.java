@@ -96,7 +96,12 @@ final class Commands {
         this.context = context;
         this.controls = controls;
         this.servings = servings;
-        this.inFlight = new InFlight(context.settings(), load);
+        this.inFlight =
+                new InFlight(
+                        context,
+                        load,
+                        this::resume,
+                        command -> reject(command, IoError.OVERLOADED));
         this.gate = new WriteGate(context, this::forward, this::refuse);
     }
 
@@ -107,38 +112,56 @@ final class Commands {
     // ---- from the host
 
     void submit(PendingCommand command) {
+        IoError refusal = check(command);
+        if (refusal == null && !inFlight.tryAdd()) {
+            refusal = IoError.OVERLOADED;
+        }
+        if (refusal != null) {
+            answer(command, new IoResult.Failed(refusal));
+            return;
+        }
+        command.association().commands.put(command.number, command);
+        if (inFlight.reserve(command)) {
+            gate.submit(command);
+        }
+    }
+
+    private @Nullable IoError check(PendingCommand command) {
         AssociationState association = command.association();
         ControlState view = context.metadata().state();
         VolumeRecord volume = view.volumes().get(command.volume());
-        IoError refusal;
         if (association.isClosing) {
-            refusal = IoError.ABORTED;
-        } else if (volume == null || !Visibility.isVisible(view, association.id.host(), volume)) {
-            refusal = IoError.NO_SUCH_VOLUME;
+            return IoError.ABORTED;
+        }
+        if (volume == null || !Visibility.isVisible(view, association.id.host(), volume)) {
+            return IoError.NO_SUCH_VOLUME;
+        }
+        return CommandChecks.check(command.request, volume);
+    }
+
+    /** Continues a command that has waited for memory. The view may have changed meanwhile. */
+    private void resume(PendingCommand command) {
+        IoError refusal = check(command);
+        if (refusal == null) {
+            gate.submit(command);
         } else {
-            refusal = CommandChecks.check(command.request, volume);
-            if (refusal == null && !inFlight.tryAdd(command)) {
-                refusal = IoError.OVERLOADED;
-            }
+            reject(command, refusal);
         }
-        if (refusal != null || volume == null) {
-            answer(command, new IoResult.Failed(refusal == null ? IoError.INTERNAL : refusal));
-            return;
-        }
-        association.commands.put(command.number, command);
-        gate.submit(command);
+    }
+
+    private void reject(PendingCommand command, IoError error) {
+        fail(command, error);
+        conclude(command);
     }
 
     private void refuse(PendingCommand command) {
-        fail(command, IoError.FENCED);
-        conclude(command);
+        reject(command, IoError.FENCED);
     }
 
     private void forward(PendingCommand command) {
         VolumeRecord volume = context.metadata().state().volumes().get(command.volume());
         if (volume == null) {
-            fail(command, IoError.NO_SUCH_VOLUME);
-            conclude(command);
+            reject(command, IoError.NO_SUCH_VOLUME);
         } else if (command.request instanceof IoRequest.WriteCopy copy) {
             readCopy(command, copy, volume);
         } else {

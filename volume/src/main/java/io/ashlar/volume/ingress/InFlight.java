@@ -2,52 +2,173 @@ package io.ashlar.volume.ingress;
 
 import io.ashlar.common.VolumeId;
 import io.ashlar.volume.IoRequest;
-import io.ashlar.volume.VolumeSettings;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Enforces the limits on one ingress's in-flight data and commands (docs/protocol.md, "Bounded
- * memory"). Owned by its loop.
+ * memory"). Commands whose data does not fit wait, and a volume's associations take turns. Owned by
+ * its loop.
  */
 final class InFlight {
-    private final long volumeBytesMax;
-    private final NodeLoad node;
-    private final Map<VolumeId, Long> bytesByVolume = new TreeMap<>();
+    /** Other loops release the node's and the hosts' bytes without notifying this one. */
+    private static final long POLL_NANOS = 5_000_000;
 
-    InFlight(VolumeSettings settings, NodeLoad node) {
-        this.volumeBytesMax = settings.volumeBytesMax();
+    /** The waiting commands of one volume, with the association whose turn is next in front. */
+    private record Line(SequencedMap<Long, ArrayDeque<PendingCommand>> byAssociation) {}
+
+    private final IngressContext context;
+    private final NodeLoad node;
+    private final Consumer<PendingCommand> start;
+    private final Consumer<PendingCommand> expire;
+    private final Map<VolumeId, Long> bytesByVolume = new TreeMap<>();
+    private final Map<VolumeId, Line> lines = new TreeMap<>();
+    private boolean isPollScheduled;
+    private boolean isResumeScheduled;
+
+    /**
+     * @param start receives a command that has waited and may now proceed
+     * @param expire receives a command that has waited for longer than the age bound
+     */
+    InFlight(
+            IngressContext context,
+            NodeLoad node,
+            Consumer<PendingCommand> start,
+            Consumer<PendingCommand> expire) {
+        this.context = context;
         this.node = node;
+        this.start = start;
+        this.expire = expire;
     }
 
-    /** Accounts for a command. Returns false if it would exceed a limit. */
-    boolean tryAdd(PendingCommand command) {
-        long more =
-                switch (command.request) {
-                    case IoRequest.Read read -> read.length();
-                    case IoRequest.Write write -> write.data().length();
-                    case IoRequest.OrWrite or -> or.data().length();
-                    case IoRequest.CompareAndWrite compare -> 2 * compare.data().length();
-                    case IoRequest.WriteCopy copy -> copy.length();
-                    case IoRequest.Settle _, IoRequest.TakeCopyPoint _ -> 0;
-                    case IoRequest.Zero _,
-                            IoRequest.Format _,
-                            IoRequest.Flush _,
-                            IoRequest.ChangeReservations _ ->
-                            0;
-                };
-        if (bytesByVolume.getOrDefault(command.volume(), 0L) + more > volumeBytesMax
-                || !node.tryAdd(command.association().id.host(), more)) {
-            return false;
+    /** Accounts for a command until {@link #remove}. Returns false if there are too many. */
+    boolean tryAdd() {
+        return node.tryAddCommand();
+    }
+
+    /** Accounts for an added command's data. Returns false if the command waits. */
+    boolean reserve(PendingCommand command) {
+        if (dataBytes(command) == 0
+                || (!lines.containsKey(command.volume())
+                        && fitsVolume(command)
+                        && tryTake(command))) {
+            return true;
         }
-        command.bytes = more;
-        bytesByVolume.merge(command.volume(), more, Long::sum);
-        return true;
+        lines.computeIfAbsent(command.volume(), _ -> new Line(new LinkedHashMap<>()))
+                .byAssociation
+                .computeIfAbsent(command.association().number, _ -> new ArrayDeque<>())
+                .add(command);
+        schedulePoll();
+        return false;
     }
 
     void remove(PendingCommand command) {
+        node.removeCommand();
+        if (command.bytes == 0) {
+            return;
+        }
         node.remove(command.association().id.host(), command.bytes);
         bytesByVolume.computeIfPresent(
                 command.volume(), (_, sum) -> sum == command.bytes ? null : sum - command.bytes);
+        if (!lines.isEmpty() && !isResumeScheduled) {
+            isResumeScheduled = true;
+            context.shard()
+                    .execute(() -> {
+                        isResumeScheduled = false;
+                        resume();
+                    });
+        }
+    }
+
+    private static long dataBytes(PendingCommand command) {
+        return switch (command.request) {
+            case IoRequest.Read read -> read.length();
+            case IoRequest.Write write -> write.data().length();
+            case IoRequest.OrWrite or -> or.data().length();
+            case IoRequest.CompareAndWrite compare -> 2 * compare.data().length();
+            case IoRequest.WriteCopy copy -> copy.length();
+            case IoRequest.Settle _, IoRequest.TakeCopyPoint _ -> 0;
+            case IoRequest.Zero _,
+                    IoRequest.Format _,
+                    IoRequest.Flush _,
+                    IoRequest.ChangeReservations _ ->
+                    0;
+        };
+    }
+
+    private boolean fitsVolume(PendingCommand command) {
+        return bytesByVolume.getOrDefault(command.volume(), 0L) + dataBytes(command)
+                <= context.settings().volumeBytesMax();
+    }
+
+    private boolean tryTake(PendingCommand command) {
+        long bytes = dataBytes(command);
+        if (!node.tryAdd(command.association().id.host(), bytes)) {
+            return false;
+        }
+        command.bytes = bytes;
+        bytesByVolume.merge(command.volume(), bytes, Long::sum);
+        return true;
+    }
+
+    private void schedulePoll() {
+        if (!isPollScheduled && !lines.isEmpty()) {
+            isPollScheduled = true;
+            context.shard()
+                    .schedule(
+                            POLL_NANOS,
+                            () -> {
+                                isPollScheduled = false;
+                                resume();
+                                schedulePoll();
+                            });
+        }
+    }
+
+    private void resume() {
+        for (Line line : List.copyOf(lines.values())) {
+            resume(line.byAssociation);
+        }
+        lines.values().removeIf(line -> line.byAssociation.isEmpty());
+    }
+
+    /**
+     * Stops at a command that exceeds the volume's limit, so that smaller ones cannot starve it.
+     * Skips an association that is at its host's limit.
+     */
+    private void resume(SequencedMap<Long, ArrayDeque<PendingCommand>> turns) {
+        int skipped = 0;
+        while (skipped < turns.size()) {
+            var turn = turns.firstEntry();
+            ArrayDeque<PendingCommand> waiting = turn.getValue();
+            PendingCommand command = waiting.getFirst();
+            if (command.isEnding) {
+                waiting.removeFirst(); // the abort or close completes it
+            } else if (isExpired(command)) {
+                expire.accept(waiting.removeFirst());
+            } else if (!fitsVolume(command)) {
+                return;
+            } else if (tryTake(command)) {
+                skipped = 0;
+                start.accept(waiting.removeFirst());
+            } else {
+                skipped++;
+            }
+            if (waiting.isEmpty()) {
+                turns.remove(turn.getKey());
+            } else {
+                turns.putLast(turn.getKey(), waiting);
+            }
+        }
+    }
+
+    private boolean isExpired(PendingCommand command) {
+        return context.clock().nanos() - command.receivedNanos
+                > context.settings().ageMax().toNanos();
     }
 }

@@ -23,11 +23,23 @@ public final class NodeLoad {
         this.hostBytesMax = settings.hostBytesMax();
     }
 
-    /** Accounts for a command and its data. Returns false if it would exceed a limit. */
-    boolean tryAdd(String host, long more) {
+    /** Accounts for a command. Returns false if there are too many. */
+    boolean tryAddCommand() {
         boolean fits = commands.incrementAndGet() <= commandsMax;
-        fits &= bytes.addAndGet(more) <= bytesMax;
-        fits &= more == 0 || bytesByHost.merge(host, more, Long::sum) <= hostBytesMax;
+        if (!fits) {
+            removeCommand();
+        }
+        return fits;
+    }
+
+    void removeCommand() {
+        commands.decrementAndGet();
+    }
+
+    /** Accounts for a command's data. Returns false if it would exceed a limit. */
+    boolean tryAdd(String host, long more) {
+        boolean fits = bytes.addAndGet(more) <= bytesMax;
+        fits &= bytesByHost.merge(host, more, Long::sum) <= hostBytesMax;
         if (!fits) {
             remove(host, more);
         }
@@ -35,10 +47,7 @@ public final class NodeLoad {
     }
 
     void remove(String host, long less) {
-        commands.decrementAndGet();
         bytes.addAndGet(-less);
-        if (less != 0) {
-            bytesByHost.computeIfPresent(host, (_, sum) -> sum == less ? null : sum - less);
-        }
+        bytesByHost.computeIfPresent(host, (_, sum) -> sum == less ? null : sum - less);
     }
 }

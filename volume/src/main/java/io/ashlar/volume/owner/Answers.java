@@ -57,7 +57,6 @@ final class Answers {
     private void forget(OwnedPart part) {
         part.state = OwnedPart.State.DECIDED;
         onDepth(partCount - 1);
-        context.bytes().remove(part);
     }
 
     /** Rejects a part, which its host may retry. */
@@ -85,6 +84,7 @@ final class Answers {
             statistics.onError(part.kind());
         }
         send(part.from, answer);
+        context.bytes().remove(part);
     }
 
     private void count(OwnedPart part) {

@@ -21,7 +21,8 @@ final class OwnedPart {
         /** Not admitted: it has no effect and may be dropped. */
         WAITING,
         /**
-         * Admitted, and waiting for its range or for a retry. Not in flight, so it may be dropped.
+         * Admitted, and waiting for its range, memory or a retry. Not in flight, so it may be
+         * dropped.
          */
         ADMITTED,
         /** In flight at a placement group. */
@@ -42,6 +43,9 @@ final class OwnedPart {
 
     /** When it was first sent to its placement group, or 0. */
     long issuedNanos;
+
+    /** Whether {@link OwnedBytes} has reserved memory for its reply. */
+    boolean hasReplyMemory;
 
     State state = State.WAITING;
     Shard.@Nullable Cancellable request;

@@ -100,7 +100,7 @@ final class PartIntake implements Admission.Gate {
         } else if (!part.isInside(volume.record())) {
             onBeyond(part);
         } else if (answers.owed() > context.settings().ownedPartsMax()
-                || context.bytes().isOver()) {
+                || context.bytes().isOver(part)) {
             answers.fail(part, IoError.OVERLOADED);
         } else if (volume.isOpen()
                 && message.action() instanceof Action.Flush

@@ -138,12 +138,19 @@ final class PartIssuer {
         freed.clear();
     }
 
-    /** Issues a part. The age bound is checked here, after all waiting. */
+    /**
+     * Issues a part. The age bound is checked here, after all waiting except that of a read for
+     * memory: a late read is harmless.
+     */
     private void issue(OwnedPart part) {
         if (decisions.isTooOld(part)) {
             decide(part, part.refused(accessEpoch, true, context.ticks().fresh()));
-            return;
+        } else if (context.bytes().reserveReply(part, context.shard(), () -> start(part))) {
+            start(part);
         }
+    }
+
+    private void start(OwnedPart part) {
         part.state = OwnedPart.State.ISSUED;
         if (part.message.action() instanceof Action.ChangeReservations(var change)) {
             decisions.onChange(part, change);

@@ -7,7 +7,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.FixedRecvByteBufAllocator;
-import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -25,10 +24,6 @@ public final class FrontEndServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrontEndServer.class);
     private static final int READ_BYTES = 128 * 1024;
-
-    /** Reading stops above the high-water mark of unsent output, and resumes below the low one. */
-    private static final WriteBufferWaterMark UNSENT_BYTES =
-            new WriteBufferWaterMark(2 * 1024 * 1024, 8 * 1024 * 1024);
 
     private static final long CLOSE_MILLIS = 2_000;
 
@@ -83,7 +78,6 @@ public final class FrontEndServer implements AutoCloseable {
                         .childOption(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new FixedRecvByteBufAllocator(READ_BYTES))
-                        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT_BYTES)
                         .childHandler(
                                 new ChannelInitializer<Channel>() {
                                     @Override

@@ -2,6 +2,8 @@ package io.ashlar.volume.transport;
 
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
+import io.ashlar.volume.HostOutput;
+import io.ashlar.volume.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -17,11 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Connects a host's socket to a front end's state machine. It passes on input and a tick per
  * second, applies backpressure, and batches output: PDUs sent in one iteration of the event loop
- * share buffers and one flush. Confined to the channel's event loop.
+ * share buffers and one flush. Unsent output counts against the node's memory budget. Confined to
+ * the channel's event loop.
  *
  * @param <P> the PDUs that the front end sends
  */
-public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
+public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter implements HostOutput {
     /** Small PDUs share a buffer of this size. */
     protected static final int BATCH_BYTES = 16 * 1024;
 
@@ -34,12 +37,14 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final Runnable onEstablished;
     private final Runnable flushTask = this::flush;
+    private final UnsentOutput unsent = new UnsentOutput(System::nanoTime);
     private Shard shard;
     private @Nullable ByteBuf batch;
     private Shard.@Nullable Cancellable tick;
     private boolean isFlushScheduled;
     private boolean isClosing;
     private boolean isPaused;
+    private boolean wasWritable = true;
     private boolean isHalfOpen = true;
 
     /**
@@ -61,7 +66,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
     /** Called once per second. */
     protected abstract void onTick();
 
-    /** The socket accepts output again. */
+    /** The unsent output has fallen below its low-water mark, or to zero. */
     protected abstract void onWritable();
 
     /** The socket is closed or has failed; may be called more than once. */
@@ -77,7 +82,26 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
 
     /** Writes encoded PDUs to the channel, and takes ownership of the buffer. */
     protected void write(ByteBuf out) {
-        channel.write(out);
+        writeToChannel(out);
+    }
+
+    /** Takes ownership of the buffer, and accounts for it until the socket has accepted it. */
+    protected final void writeToChannel(ByteBuf out) {
+        int capacity = out.capacity();
+        long addedNanos = unsent.add(capacity);
+        channel.write(out)
+                .addListener(result -> {
+                    if (result.isSuccess()) {
+                        unsent.onSent(addedNanos);
+                    }
+                    unsent.remove(capacity);
+                    onOutputChanged();
+                });
+    }
+
+    /** Whether the host has read from a backlog of output since the last call. */
+    protected final boolean takeOutputProgress() {
+        return unsent.takeProgress();
     }
 
     /** Writes whatever must follow the last PDU. */
@@ -139,12 +163,14 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
         flush();
     }
 
-    @Override
-    public final void channelWritabilityChanged(ChannelHandlerContext context) {
-        boolean isWritable = channel.isWritable();
-        // Stop reading commands from a host that does not read its responses.
-        channel.config().setAutoRead(isWritable && !isPaused);
-        if (isWritable) {
+    private void onOutputChanged() {
+        boolean hasChanged = wasWritable != unsent.isWritable();
+        if (hasChanged) {
+            wasWritable = unsent.isWritable();
+            // Stop reading commands from a host that does not read its responses.
+            channel.config().setAutoRead(wasWritable && !isPaused);
+        }
+        if (wasWritable && (hasChanged || unsent.isEmpty())) {
             onWritable();
         }
     }
@@ -152,7 +178,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
     /** Stops or resumes reading the socket. */
     public final void pauseReading(boolean pause) {
         isPaused = pause;
-        channel.config().setAutoRead(channel.isWritable() && !isPaused);
+        channel.config().setAutoRead(wasWritable && !isPaused);
     }
 
     @Override
@@ -180,9 +206,12 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
         cancelTick();
         onLost(reason);
         isClosing = true;
-        if (batch != null) {
-            batch.release();
+        ByteBuf dropped = batch;
+        if (dropped != null) {
             batch = null;
+            unsent.remove(dropped.capacity());
+            dropped.release();
+            onOutputChanged();
         }
         checkHandshake();
     }
@@ -223,13 +252,15 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
         ByteBuf full = batch;
         ByteBuf out = full;
         if (out == null || out.writableBytes() < bytes) {
-            out = channel.alloc().directBuffer(Math.max(bytes, BATCH_BYTES));
+            int capacity = Math.max(bytes, BATCH_BYTES);
+            out = channel.alloc().directBuffer(capacity, capacity);
+            unsent.add(out.capacity());
             batch = out;
         }
         encode(pdu, data, out);
         if (full != null && full != out) {
             // After encoding, because a write may re-enter this method and PDUs must stay in order.
-            write(full);
+            writeBatch(full);
         }
         if (!isFlushScheduled) {
             isFlushScheduled = true;
@@ -242,9 +273,16 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
         ByteBuf out = batch;
         if (out != null) {
             batch = null;
-            write(out);
+            writeBatch(out);
         }
         channel.flush();
+        onOutputChanged();
+    }
+
+    private void writeBatch(ByteBuf out) {
+        int capacity = out.capacity();
+        write(out);
+        unsent.remove(capacity);
     }
 
     /** Stops reading, and closes the socket after all pending output is written. */
@@ -258,8 +296,23 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether the socket's unsent output is below its high-water mark. */
+    @Override
     public final boolean isWritable() {
-        return channel.isWritable();
+        return unsent.isWritable();
+    }
+
+    @Override
+    public final boolean isDrained() {
+        return unsent.isEmpty();
+    }
+
+    @Override
+    public final boolean isSlow() {
+        return unsent.isSlow();
+    }
+
+    @Override
+    public final void chargeTo(MemoryBudget.Share share) {
+        unsent.chargeTo(share);
     }
 }

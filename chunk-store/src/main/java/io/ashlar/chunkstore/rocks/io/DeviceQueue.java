@@ -261,6 +261,19 @@ public final class DeviceQueue {
         }
     }
 
+    /**
+     * Like {@link #writeBytes}, but at least 16 KiB per write, so that backpressure by bytes also
+     * keeps small writes below the limit on their number.
+     */
+    public long writeLoadBytes() {
+        lock.lock();
+        try {
+            return Math.max(writes.bytes, writes.waiting * (16L << 10));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Rejects further writes. Queued ones are still dispatched. */
     public void closeWrites() {
         close(writes);

@@ -844,7 +844,8 @@ public final class Primary implements PrimaryTerm {
                 }
             } else if (!pending.isEmpty()
                     && member.durable < pending.peekFirst().entry.sequence()
-                    && nowNanos - member.sentNanos >= RESEND_TIMES * resendNanos) {
+                    && nowNanos - member.sentNanos >= RESEND_TIMES * resendNanos
+                    && !mayBeQueued(member, pending.peekFirst(), nowNanos)) {
                 resend(member);
             }
         }
@@ -862,6 +863,14 @@ public final class Primary implements PrimaryTerm {
         catchUps.onTick(nowNanos);
         tryCommit();
         maintenance.forEach(work -> work.onTick(nowNanos));
+    }
+
+    /** Whether an entry may still be in the send queue, where copies would add to the backlog. */
+    private boolean mayBeQueued(Members.BackupState member, Pending item, long nowNanos) {
+        long backlogNanos = environment.transport().backlogNanos(member.process.node());
+        long ageNanos = Math.min(nowNanos - member.sentNanos, nowNanos - item.beganNanos);
+        return backlogNanos > 0
+                && ageNanos < backlogNanos + RESEND_TIMES * environment.settings().resendNanos();
     }
 
     /** Whether ticks can be skipped while all members are reachable. */

@@ -1,0 +1,39 @@
+package io.ashlar.node.startup;
+
+import io.ashlar.common.DataMemory;
+import io.ashlar.iscsi.IscsiLimits;
+import io.ashlar.volume.VolumeSettings;
+import io.netty.util.internal.PlatformDependent;
+
+/**
+ * Derives the limits on in-flight data from the JVM's memory (docs/protocol.md, "Bounded memory").
+ */
+final class MemoryShares {
+    /** A single connection may use a third of the budget; further commands wait. */
+    private static final int ALONE_PART = 3;
+
+    /** The limit of each stage between a host and a disk. */
+    static final long BUDGET_BYTES =
+            DataMemory.budgetBytes(
+                    Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
+
+    private MemoryShares() {}
+
+    static IscsiLimits iscsi(int connectionsMax) {
+        IscsiLimits whole = IscsiLimits.DEFAULT;
+        return new IscsiLimits(
+                connectionsMax,
+                whole.halfOpenMax(),
+                whole.halfOpenPerSourceMax(),
+                whole.commandWindow(),
+                Math.min(whole.inFlightBytesMax(), BUDGET_BYTES / ALONE_PART),
+                BUDGET_BYTES,
+                whole.loginSeconds(),
+                whole.idleSeconds(),
+                whole.answerSeconds());
+    }
+
+    static VolumeSettings volumes() {
+        return VolumeSettings.defaults().withBytesMax(BUDGET_BYTES);
+    }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.replication;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/**
+ * Limits the data of other nodes' requests to this node's primaries (docs/protocol.md, "Bounded
+ * memory"). Without it, the budgets of all owners would add up at one node. Requests of this node
+ * are counted by their owner. Thread-safe.
+ *
+ * <p>A read waits for memory. A write has brought its data, so it is redirected instead: its owner
+ * keeps it and sends it again. It could not wait here, since a resent copy might overtake it.
+ */
+final class RequestAdmission {
+    /** The least that a write counts for, which also limits their number. */
+    private static final int WRITE_BYTES_MIN = 16 * 1024;
+
+    /** Passes a request to its group, which answers exactly once. Called on any thread. */
+    interface Dispatch {
+        void run(Consumer<Optional<PgReply>> answer);
+    }
+
+    private final NodeId self;
+    private final ReplyBudget reads;
+    private final long writeBytesMax;
+    private final AtomicLong writeBytes = new AtomicLong();
+    private final ConcurrentHashMap<PgId, Long> writeBytesByGroup = new ConcurrentHashMap<>();
+
+    RequestAdmission(PeerTransport transport) {
+        this.self = transport.self().node();
+        this.reads = new ReplyBudget(transport, transport.budgetBytes() / 2);
+        this.writeBytesMax = transport.budgetBytes() / 2;
+    }
+
+    /** Returns the bytes of the admitted requests. */
+    long used() {
+        return reads.used() + writeBytes.get();
+    }
+
+    /**
+     * @param answer sends the reply; an empty one redirects the request
+     */
+    void submit(
+            NodeId from, PgRequest request, Consumer<Optional<PgReply>> answer, Dispatch dispatch) {
+        if (from.equals(self)) {
+            dispatch.run(answer);
+            return;
+        }
+        switch (request) {
+            case PgRequest.Read read -> read(from, read.length(), answer, dispatch);
+            case PgRequest.ReadSnapshot read -> read(from, read.length(), answer, dispatch);
+            case PgRequest.Write write ->
+                    write(write.pg(), write.data().length(), answer, dispatch);
+            case PgRequest.OrWrite or -> write(or.pg(), or.data().length(), answer, dispatch);
+            default -> dispatch.run(answer);
+        }
+    }
+
+    private void read(
+            NodeId from, int bytes, Consumer<Optional<PgReply>> answer, Dispatch dispatch) {
+        Runnable start =
+                () ->
+                        dispatch.run(reply -> {
+                            answer.accept(reply);
+                            reads.release(from, bytes);
+                        });
+        if (reads.acquire(from, bytes, start)) {
+            start.run();
+        }
+    }
+
+    /** A group may hold as much as remains free, so that one that is stuck delays no other. */
+    private void write(PgId pg, int length, Consumer<Optional<PgReply>> answer, Dispatch dispatch) {
+        long bytes = Math.max(length, WRITE_BYTES_MIN);
+        long held = writeBytesByGroup.getOrDefault(pg, 0L);
+        if (held >= writeBytesMax - writeBytes.get()) {
+            answer.accept(Optional.empty());
+            return;
+        }
+        writeBytes.addAndGet(bytes);
+        writeBytesByGroup.merge(pg, bytes, Long::sum);
+        dispatch.run(reply -> {
+            writeBytes.addAndGet(-bytes);
+            writeBytesByGroup.computeIfPresent(pg, (_, sum) -> sum == bytes ? null : sum - bytes);
+            answer.accept(reply);
+        });
+    }
+}
