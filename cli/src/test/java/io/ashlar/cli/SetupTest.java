@@ -212,7 +212,7 @@ class SetupTest {
         Result result =
                 run(List.of("node", "run", "--dry-run", "--heap", "3g", "--jvm-option=-Dx=y"));
         assertThat(result.output().lines())
-                .contains("-Xmx3g", "-Dx=y")
+                .contains("-Xmx3g", "-XX:MaxDirectMemorySize=3072m", "-Dx=y")
                 .endsWith("--config", "/etc/ashlar/node.yaml");
         assertThat(run(List.of("node", "run", "--dry-run", "--heap", "3")).errors())
                 .contains("such as 768m");

@@ -153,7 +153,7 @@ public final class DevCommand implements Runnable {
     @Override
     public void run() {
         checkOptions();
-        checkEventLoops();
+        checkNodeOptions();
         PrintWriter out = spec.commandLine().getOut();
         DevCluster cluster;
         try {
@@ -236,9 +236,6 @@ public final class DevCommand implements Runnable {
         if (transport != null && !transport.matches("tcp|ucx")) {
             throw usage("--transport " + transport + ": give tcp or ucx");
         }
-        if (!heap.matches("[1-9][0-9]*[mMgG]")) {
-            throw usage("--heap " + heap + ": write for example 768m");
-        }
         if (!isAddressForDevelopment(address)) {
             throw usage(
                     "--address "
@@ -248,7 +245,11 @@ public final class DevCommand implements Runnable {
         }
     }
 
-    private void checkEventLoops() {
+    /** Checks the options of every command that starts a node. */
+    private void checkNodeOptions() {
+        if (!heap.matches("[1-9][0-9]{0,6}[mMgG]")) {
+            throw usage("--heap " + heap + ": write for example 768m");
+        }
         if (eventLoops != null && (eventLoops < 1 || eventLoops > DevEventLoops.MAX)) {
             throw usage("--event-loops " + eventLoops + ": give 1 to " + DevEventLoops.MAX);
         }
@@ -365,7 +366,7 @@ public final class DevCommand implements Runnable {
 
     @Command(name = "start-node", description = "Start a stopped node.")
     void startNode(@Parameters(paramLabel = "NODE", description = "Its id.") int number) {
-        checkEventLoops();
+        checkNodeOptions();
         DevCluster cluster = DevCluster.existing(directory);
         DevNode node = cluster.node(number);
         if (node.process().isPresent()) {
@@ -385,7 +386,7 @@ public final class DevCommand implements Runnable {
             name = "add-node",
             description = "Add a non-voting node; it gets its share of the data and the load.")
     void addNode() {
-        checkEventLoops();
+        checkNodeOptions();
         int number;
         try {
             DevCluster cluster = DevCluster.withOneMore(directory);

@@ -285,7 +285,9 @@ final class DevNode {
         List<String> options = new ArrayList<>();
         options.add("-XX:ErrorFile=" + directory.resolve("hs_err_pid%p.log"));
         options.add("-Djava.io.tmpdir=" + directory.resolve("tmp"));
-        startCache().ifPresent(cache -> options.add("-XX:AOTCache=" + cache));
+        if (!NodeJvm.isLarge(heap)) { // the cache is made with a small heap
+            startCache().ifPresent(cache -> options.add("-XX:AOTCache=" + cache));
+        }
         options.addAll(jvmOptions);
         List<String> line = new ArrayList<>(List.of("setsid"));
         line.addAll(NodeJvm.node(directory.resolve("node.yaml"), heap, options));

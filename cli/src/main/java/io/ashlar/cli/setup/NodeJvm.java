@@ -1,13 +1,45 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.common.DataMemory;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Command lines that start the node's classes on this process's Java runtime and class path. */
 public final class NodeJvm {
+    private static final long LARGE_HEAP_BYTES = 2L << 30;
+    private static final Pattern COLLECTOR =
+            Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");
+
+    /**
+     * Its pauses do not grow with the live data (docs/figures.md, "Garbage collection"). It would
+     * warn at every start that huge pages for shared memory are off, which is the kernel's default.
+     */
+    private static final List<String> CONCURRENT_GC = List.of("-XX:+UseZGC", "-Xlog:pagesize=off");
+
+    /**
+     * A small heap has little live data, and no headroom for a concurrent collector. An object that
+     * survives two collections is long-lived: copying it up to seven times made the pauses of the
+     * first minute three times as long.
+     */
+    private static final List<String> PARALLEL_GC =
+            List.of(
+                    "-XX:+UseParallelGC",
+                    "-XX:InitialTenuringThreshold=1",
+                    "-XX:MaxTenuringThreshold=2");
+
     private NodeJvm() {}
+
+    /**
+     * Whether a node with this heap runs ZGC, which cannot use an AOT cache of another collector.
+     *
+     * @param heap such as 768m
+     */
+    public static boolean isLarge(String heap) {
+        return bytes(heap) >= LARGE_HEAP_BYTES;
+    }
 
     /**
      * The command line of a node.
@@ -22,14 +54,11 @@ public final class NodeJvm {
         all.add("-Xmx" + heap);
         all.add("-XX:+AlwaysPreTouch");
         all.add("-XX:+UseTransparentHugePages");
-        // Payloads are large, short-lived arrays, which G1 treats as humongous objects. Parallel GC
-        // does not, and with so little live data its pauses stay far below a lease.
-        all.add("-XX:+UseParallelGC");
-        // An object that survives two collections is long-lived. Copying it up to seven times made
-        // the pauses of the first minute three times as long.
-        all.add("-XX:InitialTenuringThreshold=1");
-        all.add("-XX:MaxTenuringThreshold=2");
-        all.add("-XX:MaxDirectMemorySize=512m");
+        // The JVM refuses two collectors, so one in the options replaces the default.
+        if (options.stream().noneMatch(COLLECTOR.asMatchPredicate())) {
+            all.addAll(isLarge(heap) ? CONCURRENT_GC : PARALLEL_GC);
+        }
+        all.add("-XX:MaxDirectMemorySize=" + (DataMemory.directBytes(bytes(heap)) >> 20) + "m");
         all.add("-XX:+ExitOnOutOfMemoryError");
         all.add("-XX:-UsePerfData");
         all.add("-Dio.netty.leakDetection.level=disabled"); // sampling takes 1 % of the CPU
@@ -37,6 +66,13 @@ public final class NodeJvm {
         all.add("--sun-misc-unsafe-memory-access=allow"); // for the Netty inside Ratis
         all.addAll(options);
         return java(all, "io.ashlar.node.Main", "--config", configuration.toString());
+    }
+
+    /** Parses a number with the suffix m or g. */
+    private static long bytes(String heap) {
+        int last = heap.length() - 1;
+        long number = Long.parseLong(heap, 0, last, 10);
+        return Character.toLowerCase(heap.charAt(last)) == 'g' ? number << 30 : number << 20;
     }
 
     /** The command line that checks whether a new node could start with this configuration. */
