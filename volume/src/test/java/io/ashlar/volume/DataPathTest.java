@@ -234,9 +234,18 @@ class DataPathTest {
         assertThat(reads).allMatch(read -> front.await(read).result instanceof IoResult.Done);
     }
 
+    /** A slow volume fails no read, however long its queue is. */
+    @Test
+    void readsWaitBeyondTheAgeBoundWhileTheVolumeMakesProgress() {
+        Front front = Front.login(world, 1, "host");
+        world.storage.delay = _ -> 1_000 * FakeWorld.MILLI;
+        List<Sent> reads = sendLargeReads(front, 50);
+        assertThat(reads).allMatch(read -> front.await(read).result instanceof IoResult.Done);
+    }
+
     /** A command does not wait forever, and nothing is left counted afterwards. */
     @Test
-    void aCommandThatWaitsBeyondTheAgeBoundIsReturned() {
+    void aCommandThatWaitsForAStuckVolumeIsReturned() {
         Front front = Front.login(world, 1, "host");
         world.storage.delay = _ -> 10_000 * FakeWorld.MILLI;
         Sent last = sendLargeReads(front, 20).getLast();

@@ -118,7 +118,7 @@ final class OutgoingStream {
     }
 
     SendQueue newQueue() {
-        return new SendQueue(lane.settings().queues());
+        return new SendQueue(lane.settings().queues(), shard().eventLoop().ticker()::nanoTime);
     }
 
     void connect() {

@@ -1,5 +1,6 @@
 package io.ashlar.replication.transport;
 
+import io.ashlar.common.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.ArrayDeque;
@@ -46,6 +47,7 @@ final class SendQueue {
     private record Waiter(long position, Runnable task) {}
 
     private final QueueMemory memory;
+    private final Clock clock;
     private final ArrayDeque<Arrival> arrivals = new ArrayDeque<>();
     private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
     private ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
@@ -63,7 +65,8 @@ final class SendQueue {
     private boolean closed;
     private boolean isReleased;
 
-    SendQueue(QueueMemory memory) {
+    SendQueue(QueueMemory memory, Clock clock) {
+        this.clock = clock;
         this.memory = memory;
         memory.onOpened();
     }
@@ -102,7 +105,7 @@ final class SendQueue {
         long total = bytes + cost(frames);
         bytes = total;
         if (total > BACKLOG_BYTES) {
-            arrivals.add(new Arrival(written + total, System.nanoTime()));
+            arrivals.add(new Arrival(written + total, clock.nanos()));
         }
         waiting.add(frames);
         Offer offer = awake ? Offer.QUEUED : Offer.WAKE;
@@ -170,7 +173,7 @@ final class SendQueue {
 
     /** The age of the oldest buffer in the backlog; 0 if there is none. */
     synchronized long backlogNanos() {
-        return arrivals.isEmpty() ? 0 : System.nanoTime() - arrivals.getFirst().nanos;
+        return arrivals.isEmpty() ? 0 : clock.nanos() - arrivals.getFirst().nanos;
     }
 
     /** Closes the queue and drops its contents. */

@@ -17,7 +17,7 @@ class SendQueueTest {
     }
 
     private static SendQueue queue(long bytesMax) {
-        return new SendQueue(new QueueMemory(bytesMax, bytesMax));
+        return new SendQueue(new QueueMemory(bytesMax, bytesMax), System::nanoTime);
     }
 
     /** One wake-up per batch is what keeps sending cheap; a missing one would strand messages. */
@@ -69,8 +69,8 @@ class SendQueueTest {
     @Test
     void onlyALongQueueOverflows() {
         QueueMemory memory = new QueueMemory(0, 10L * SendQueue.cost(frame(LARGE)));
-        SendQueue slow = new SendQueue(memory);
-        SendQueue other = new SendQueue(memory);
+        SendQueue slow = new SendQueue(memory, System::nanoTime);
+        SendQueue other = new SendQueue(memory, System::nanoTime);
         for (int i = 0; i < 10; i++) {
             assertThat(slow.offer(frame(LARGE))).isNotEqualTo(SendQueue.Offer.OVERFLOW);
         }

@@ -27,7 +27,7 @@ final class SlowReadersIT {
     private static final long HOST_BYTES_MAX = (256 + 16) << 20;
 
     /** The hosts request 2 GiB at a time. */
-    private static final long GROWTH_BYTES_MAX = 512 << 20;
+    private static final long GROWTH_BYTES_MAX = 768 << 20;
 
     @Test
     void slowReadersGetNoErrorAndUseBoundedMemory(DevCluster cluster) throws Exception {

@@ -20,7 +20,16 @@ final class InFlight {
     private static final long POLL_NANOS = 5_000_000;
 
     /** The waiting commands of one volume, with the association whose turn is next in front. */
-    private record Line(SequencedMap<Long, ArrayDeque<PendingCommand>> byAssociation) {}
+    private static final class Line {
+        final SequencedMap<Long, ArrayDeque<PendingCommand>> byAssociation = new LinkedHashMap<>();
+
+        /** When the line was formed, or last started a command. */
+        long movedNanos;
+
+        Line(long nanos) {
+            this.movedNanos = nanos;
+        }
+    }
 
     private final IngressContext context;
     private final NodeLoad node;
@@ -33,7 +42,7 @@ final class InFlight {
 
     /**
      * @param start receives a command that has waited and may now proceed
-     * @param expire receives a command that has waited for longer than the age bound
+     * @param expire receives a command that has waited too long
      */
     InFlight(
             IngressContext context,
@@ -59,7 +68,7 @@ final class InFlight {
                         && tryTake(command))) {
             return true;
         }
-        lines.computeIfAbsent(command.volume(), _ -> new Line(new LinkedHashMap<>()))
+        lines.computeIfAbsent(command.volume(), _ -> new Line(context.clock().nanos()))
                 .byAssociation
                 .computeIfAbsent(command.association().number, _ -> new ArrayDeque<>())
                 .add(command);
@@ -132,7 +141,7 @@ final class InFlight {
 
     private void resume() {
         for (Line line : List.copyOf(lines.values())) {
-            resume(line.byAssociation);
+            resume(line);
         }
         lines.values().removeIf(line -> line.byAssociation.isEmpty());
     }
@@ -141,7 +150,9 @@ final class InFlight {
      * Stops at a command that exceeds the volume's limit, so that smaller ones cannot starve it.
      * Skips an association that is at its host's limit.
      */
-    private void resume(SequencedMap<Long, ArrayDeque<PendingCommand>> turns) {
+    private void resume(Line line) {
+        var turns = line.byAssociation;
+        long now = context.clock().nanos();
         int skipped = 0;
         while (skipped < turns.size()) {
             var turn = turns.firstEntry();
@@ -149,12 +160,13 @@ final class InFlight {
             PendingCommand command = waiting.getFirst();
             if (command.isEnding) {
                 waiting.removeFirst(); // the abort or close completes it
-            } else if (isExpired(command)) {
+            } else if (isExpired(command, line, now)) {
                 expire.accept(waiting.removeFirst());
             } else if (!fitsVolume(command)) {
                 return;
             } else if (tryTake(command)) {
                 skipped = 0;
+                line.movedNanos = now;
                 start.accept(waiting.removeFirst());
             } else {
                 skipped++;
@@ -167,8 +179,12 @@ final class InFlight {
         }
     }
 
-    private boolean isExpired(PendingCommand command) {
-        return context.clock().nanos() - command.receivedNanos
-                > context.settings().ageMax().toNanos();
+    /**
+     * The owner would refuse an old write. An old read is retried, so it waits while others run.
+     */
+    private boolean isExpired(PendingCommand command, Line line, long now) {
+        long since =
+                command.request instanceof IoRequest.Read ? line.movedNanos : command.receivedNanos;
+        return now - since > context.settings().ageMax().toNanos();
     }
 }

@@ -37,7 +37,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter impl
     private final Channel channel;
     private final Runnable onEstablished;
     private final Runnable flushTask = this::flush;
-    private final UnsentOutput unsent = new UnsentOutput(System::nanoTime);
+    private final UnsentOutput unsent;
     private Shard shard;
     private @Nullable ByteBuf batch;
     private Shard.@Nullable Cancellable tick;
@@ -52,6 +52,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter impl
      */
     protected SocketHandler(Channel channel, Runnable onEstablished) {
         this.channel = channel;
+        this.unsent = new UnsentOutput(channel.eventLoop().ticker()::nanoTime);
         this.shard = new EventLoopShard(channel.eventLoop());
         this.onEstablished = onEstablished;
     }
