@@ -23,6 +23,7 @@ import java.util.function.IntPredicate;
  * DIRECTORY/reserve         preallocated space, released when the file system is full
  * DIRECTORY/control-state/  the node's backups of the control state
  * DIRECTORY/native/         RocksDB's native library, unless configured otherwise
+ * DIRECTORY/part-N/         further devices on a large disk; see {@link DiskParts}
  * </pre>
  *
  * <p>An open device has one write thread, which commits concurrent batches with one fsync, and

@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.rocks;
 
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.journal.DiskFile;
 import io.ashlar.chunkstore.journal.PayloadStore;
 import io.ashlar.chunkstore.rocks.db.Directories;
@@ -153,6 +154,7 @@ public final class DeviceDirectory {
             List<Path> others =
                     entries.filter(entry -> !entry.endsWith(LOST_AND_FOUND))
                             .filter(entry -> !entry.getFileName().toString().startsWith(ASIDE))
+                            .filter(entry -> !DiskParts.isPart(entry))
                             .limit(1)
                             .toList();
             return others.isEmpty();

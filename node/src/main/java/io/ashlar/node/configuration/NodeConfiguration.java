@@ -1,6 +1,7 @@
 package io.ashlar.node.configuration;
 
 import io.ashlar.chunkstore.DeviceConfig;
+import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.QueuePolicy;
 import io.ashlar.common.Clock;
 import io.ashlar.common.NodeId;
@@ -62,11 +63,25 @@ public record NodeConfiguration(
         dataDirectories = List.copyOf(dataDirectories);
     }
 
-    /** The configuration of the device in one data directory. */
+    /** The data directories, each followed by its further {@linkplain DiskParts parts}. */
+    public List<Path> deviceDirectories() {
+        return dataDirectories.stream()
+                .flatMap(disk -> DiskParts.of(disk).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** The data directory that is or contains a device's directory. */
+    public Path diskOf(Path path) {
+        boolean isPart = DiskParts.isPart(path) && !dataDirectories.contains(path);
+        return isPart ? path.resolveSibling("") : path;
+    }
+
+    /** The configuration of the device in one of the {@link #deviceDirectories}. */
     public DeviceConfig device(Path path, Clock clock) {
         return DeviceConfig.of(path, cluster, node, clock)
                 .withNativeDirectory(metadataDirectory.resolve("native"))
-                .withCapacityBytes(limits.deviceBytes())
+                .withCapacityBytes(DiskParts.shareBytes(diskOf(path), limits.deviceBytes()))
                 .withReserveBytes(limits.deviceReserveBytes())
                 .withQueue(deviceQueue)
                 .withMemory(limits.memtableBytes(), limits.blockCacheBytes());

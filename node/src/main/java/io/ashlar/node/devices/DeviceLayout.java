@@ -6,6 +6,7 @@ import io.ashlar.common.DeviceId;
 import io.ashlar.common.Reason;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.Directories;
+import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.identity.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +74,7 @@ final class DeviceLayout {
     }
 
     private final NodeDirectory directory;
+    private final NodeConfiguration configuration;
     private final List<Path> paths;
     private final MountTable mounts;
     private final Map<DeviceId, Path> lastSeen;
@@ -82,23 +85,25 @@ final class DeviceLayout {
     /** Known devices that were not found, and are not yet matched to a directory. */
     private final List<DeviceId> missing = new ArrayList<>();
 
-    private DeviceLayout(NodeDirectory directory, List<Path> paths, MountTable mounts) {
+    private DeviceLayout(
+            NodeDirectory directory, NodeConfiguration configuration, MountTable mounts) {
         this.directory = directory;
         this.mounts = mounts;
-        this.paths = paths;
+        this.configuration = configuration;
+        this.paths = configuration.deviceDirectories();
         this.lastSeen = directory.devices();
     }
 
     /**
-     * Returns an action for each path, in the order of the paths.
+     * Returns an action for each device directory, in their order.
      *
      * @throws OperatorException if a new directory may be a bare mount point, or a disk is there
      *     twice
      * @throws DeviceException if an identity cannot be read, and no known device is missing
      */
     static SequencedMap<Path, Action> plan(
-            NodeDirectory directory, List<Path> paths, MountTable mounts) {
-        return new DeviceLayout(directory, paths, mounts).plan();
+            NodeDirectory directory, NodeConfiguration configuration, MountTable mounts) {
+        return new DeviceLayout(directory, configuration, mounts).plan();
     }
 
     private SequencedMap<Path, Action> plan() {
@@ -106,13 +111,16 @@ final class DeviceLayout {
         lastSeen.keySet().stream().filter(id -> !found.containsKey(id)).forEach(missing::add);
         // A failed device that was taken out of the configuration is expected nowhere.
         missing.removeIf(id -> hasFailed(id) && !isConfigured(id));
+        // The first part of a large disk stands for the whole disk.
+        missing.removeIf(id -> isPart(lastSeen.get(id)) && !isConfigured(id));
         missing.sort(Comparator.comparing(this::hasFailed).thenComparing(id -> !isConfigured(id)));
 
         // From the strongest evidence to the weakest.
         found.forEach(this::planFound);
         undecided().forEach(this::planConfirmed);
         undecided().forEach(this::planByPath);
-        undecided().forEach(this::planRest);
+        undecided().stream().filter(path -> !isPart(path)).forEach(this::planRest);
+        undecided().forEach(this::planNewPart);
 
         for (DeviceId id : missing) {
             LOG.warn("device {}, last seen in {}, is in no data directory", id, lastSeen.get(id));
@@ -207,6 +215,19 @@ final class DeviceLayout {
             throw OperatorException.start(path + " is not formatted: " + obstacle.get());
         }
         actions.put(path, new Action.Format());
+    }
+
+    /** A part's directory is on its disk, so it cannot be a bare mount point. */
+    private void planNewPart(Path path) {
+        DeviceException problem = unreadable.get(path);
+        if (problem != null) {
+            throw problem;
+        }
+        actions.put(path, new Action.Format());
+    }
+
+    private boolean isPart(@Nullable Path path) {
+        return path != null && !configuration.diskOf(path).equals(path);
     }
 
     /** An absent disk may be meant for any empty directory. */

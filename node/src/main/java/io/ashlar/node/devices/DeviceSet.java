@@ -3,7 +3,9 @@ package io.ashlar.node.devices;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceConfig;
 import io.ashlar.chunkstore.DeviceException;
+import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.chunkstore.RocksChunkDevice;
+import io.ashlar.common.ByteSize;
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.RandomSource;
@@ -25,14 +27,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's devices, one per data directory. A device with a failed disk or corrupt contents is
- * left out while the others continue. Its failure is recorded durably, so no later process uses it,
- * and its files stay untouched until an operator replaces it. Thread-safe; all methods block.
+ * This node's devices: one per data directory, or several on a {@linkplain DiskParts large disk}. A
+ * device with a failed disk or corrupt contents is left out while the others continue. Its failure
+ * is recorded durably, so no later process uses it, and its files stay untouched until an operator
+ * replaces it. Thread-safe; all methods block.
  */
 public final class DeviceSet implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceSet.class);
@@ -56,7 +61,7 @@ public final class DeviceSet implements AutoCloseable {
     private final int indexFiles;
     private final Clock clock;
     private final RandomSource random;
-    private final List<Slot> slots = new ArrayList<>(); // filled before publication
+    private final List<Slot> slots = new CopyOnWriteArrayList<>();
 
     /** Pool ids; read by the threads of all devices. */
     private volatile Set<Integer> compressedPools = Set.of();
@@ -115,8 +120,7 @@ public final class DeviceSet implements AutoCloseable {
     }
 
     private void openAll() {
-        Map<Path, Action> plan =
-                DeviceLayout.plan(directory, configuration.dataDirectories(), mounts);
+        Map<Path, Action> plan = DeviceLayout.plan(directory, configuration, mounts);
         plan.keySet().forEach(path -> slots.add(new Slot(path)));
         // New directories last: opening a device may still refuse the start.
         Map<DeviceId, Path> present = new LinkedHashMap<>();
@@ -128,7 +132,25 @@ public final class DeviceSet implements AutoCloseable {
                 }
             }
         }
+        for (Path path : configuration.deviceDirectories()) {
+            if (!plan.containsKey(path)) { // created along with a new disk's first device
+                Slot slot = new Slot(path);
+                slots.add(slot);
+                present.put(open(slot, format(path)), path);
+            }
+        }
         directory.noteDevices(present);
+        configuration.dataDirectories().forEach(this::warnIfPartlyUsed);
+    }
+
+    private void warnIfPartlyUsed(Path disk) {
+        if (DiskParts.of(disk).size()
+                < DiskParts.needed(disk, configuration.limits().deviceBytes())) {
+            LOG.warn(
+                    "only {} of {} are used; see docs/install.md, \"Large disks\"",
+                    ByteSize.format(DiskParts.of(disk).size() * DiskParts.DEVICE_BYTES_MAX),
+                    disk);
+        }
     }
 
     private DeviceId apply(Action action, Slot slot) {
@@ -207,6 +229,10 @@ public final class DeviceSet implements AutoCloseable {
     private DeviceId format(Path path) {
         DeviceConfig config = config(path);
         Preflight.space(configuration, "dataDirectories", path, config.reserveBytes());
+        // An older build would not open the further parts.
+        if (configuration.dataDirectories().contains(path) && !directory.mayRollBack()) {
+            DiskParts.create(path, configuration.limits().deviceBytes());
+        }
         DeviceId device = RocksChunkDevice.format(config, random);
         LOG.info("formatted {} as device {}", path, device);
         return device;
@@ -337,14 +363,72 @@ public final class DeviceSet implements AutoCloseable {
                 "this node has no device " + id + "; 'ashlar node show' lists its devices");
     }
 
+    /**
+     * Completes the replacement of a disk's first device: formats the further parts of a new large
+     * disk, and forgets the failed parts of the former disk.
+     *
+     * @return the new devices
+     * @throws DeviceException if a part cannot be formatted
+     */
+    public List<ChunkDevice> formatPartsBeside(DeviceId first) {
+        List<ChunkDevice> added = new ArrayList<>();
+        for (LocalDevice local : all()) {
+            if (local.id().equals(first)
+                    && configuration.dataDirectories().contains(local.directory())) {
+                forgetFormerParts(local.directory());
+                for (Path path : DiskParts.of(local.directory())) {
+                    if (slots.stream().noneMatch(slot -> slot.path.equals(path))) {
+                        Slot slot = new Slot(path);
+                        ChunkDevice device = formatAndOpen(path);
+                        slot.id = device.id();
+                        slot.device = device;
+                        slots.add(slot);
+                        added.add(device);
+                    }
+                }
+            }
+        }
+        return added;
+    }
+
+    private void forgetFormerParts(Path disk) {
+        for (Slot slot : slots) {
+            synchronized (this) {
+                boolean isPart =
+                        !slot.path.equals(disk) && configuration.diskOf(slot.path).equals(disk);
+                if (!isPart || slot.failure == null || slot.isBusy) {
+                    continue;
+                }
+            }
+            ChunkDevice old = slot.device;
+            if (isEmpty(slot.path) && slots.remove(slot) && old != null) {
+                old.close();
+            }
+        }
+    }
+
+    private static boolean isEmpty(Path path) {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.findAny().isEmpty();
+        } catch (IOException _) {
+            return Files.notExists(path);
+        }
+    }
+
     /** Refuses a bare mount point, before anything is written or the device is written off. */
     private void checkIsNewDisk(Path path, DeviceId id, boolean isAbsent) {
+        Path disk = configuration.diskOf(path);
+        if (!disk.equals(path) && Files.notExists(path)) {
+            throw new DeviceException(
+                    "device %s was a part of the disk in %s; replace the device in that directory"
+                            .formatted(id, disk));
+        }
         Optional<String> obstacle = DeviceLayout.whyNotFormat(path, mounts);
         if (obstacle.isPresent()) {
             throw new DeviceException(obstacle.get());
         }
         checkHoldsNoSoundDevice(path, id, isAbsent);
-        if (isAbsent && !mounts.isMountPoint(path)) {
+        if (isAbsent && disk.equals(path) && !mounts.isMountPoint(path)) {
             throw new DeviceException(
                     "%s is not a mount point; mount the new disk there, or %s"
                             .formatted(path, DeviceLayout.howToConfirm(path, id)));
@@ -360,6 +444,10 @@ public final class DeviceSet implements AutoCloseable {
                                         + " more",
                                 id,
                                 aside));
+        return formatAndOpen(path);
+    }
+
+    private ChunkDevice formatAndOpen(Path path) {
         try {
             format(path);
         } catch (OperatorException e) {

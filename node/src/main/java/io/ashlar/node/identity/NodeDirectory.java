@@ -138,6 +138,11 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /** Whether an older build may still be started on this directory, to roll back an upgrade. */
+    public synchronized boolean mayRollBack() {
+        return format == FormatVersion.BASELINE && devices.exists();
+    }
+
     private void claim(UUID cluster, NodeId node) throws IOException {
         if (!identity.exists()) {
             PrivateDirectory.restrict(directory);

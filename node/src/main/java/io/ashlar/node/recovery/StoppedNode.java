@@ -54,7 +54,7 @@ public final class StoppedNode implements AutoCloseable {
                         configuration.cluster(),
                         configuration.node());
         try {
-            configuration.dataDirectories().forEach(path -> open(path, nativeDirectory));
+            configuration.deviceDirectories().forEach(path -> open(path, nativeDirectory));
         } catch (RuntimeException e) {
             close();
             throw e;

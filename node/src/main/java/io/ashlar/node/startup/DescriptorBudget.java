@@ -1,12 +1,14 @@
 package io.ashlar.node.startup;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ashlar.chunkstore.DiskParts;
 import io.ashlar.iscsi.IscsiLimits;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.http.ApiServer;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.nvme.NvmeTargetConfig;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,8 +72,15 @@ record DescriptorBudget(
                 system.getOpenFileDescriptorCount(),
                 Math.max(
                         Runtime.getRuntime().availableProcessors(), 2 * configuration.eventLoops()),
-                configuration.dataDirectories().size(),
+                configuration.dataDirectories().stream()
+                        .mapToInt(disk -> deviceCount(configuration, disk))
+                        .sum(),
                 configuration.addresses().nvme().isPresent());
+    }
+
+    private static int deviceCount(NodeConfiguration configuration, Path disk) {
+        int needed = DiskParts.needed(disk, configuration.limits().deviceBytes());
+        return Math.max(needed, DiskParts.of(disk).size());
     }
 
     /**

@@ -655,10 +655,15 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public DeviceId replace(DeviceId failed) {
             ChunkDevice device = deviceSet.replace(failed);
+            add(device);
+            deviceSet.formatPartsBeside(device.id()).forEach(this::add);
+            return device.id();
+        }
+
+        private void add(ChunkDevice device) {
             registration.updateDevices(deviceSet.capacities());
             groups.addDevice(device);
             registry.add(device);
-            return device.id();
         }
 
         @Override

@@ -47,30 +47,33 @@ class DeviceSetTest {
     }
 
     private void configure(String... mountPoints) throws IOException {
-        HostPort any = new HostPort("127.0.0.1", 1);
         for (String name : mountPoints) {
             Files.createDirectories(home.resolve(name));
         }
         configuration =
-                new NodeConfiguration(
-                        home.resolve("node.yaml"),
-                        Fixtures.CLUSTER,
-                        new NodeId(1),
-                        "rack-1",
-                        new NodeConfiguration.Addresses(
-                                List.of(any), any, any, any, any, Optional.empty()),
-                        List.of(new NodeConfiguration.Voter(new NodeId(1), any)),
-                        true,
-                        home.resolve("metadata"),
-                        Stream.of(mountPoints).map(home::resolve).toList(),
-                        java.util.Optional.empty(),
-                        new NodeConfiguration.FirstPool(1, 1, 1, Compression.NONE),
-                        new NodeConfiguration.Log(home.resolve("node.log"), "info"),
-                        new NodeConfiguration.Limits(1L << 40, 16 << 20, 1 << 20, 1 << 20, 85),
-                        QueuePolicy.AUTO,
-                        new Security.Unset(),
-                        Optional.empty(),
-                        1);
+                configuration(home, Stream.of(mountPoints).map(home::resolve).toList(), 1L << 40);
+    }
+
+    static NodeConfiguration configuration(Path home, List<Path> disks, long deviceBytes) {
+        HostPort any = new HostPort("127.0.0.1", 1);
+        return new NodeConfiguration(
+                home.resolve("node.yaml"),
+                Fixtures.CLUSTER,
+                new NodeId(1),
+                "rack-1",
+                new NodeConfiguration.Addresses(List.of(any), any, any, any, any, Optional.empty()),
+                List.of(new NodeConfiguration.Voter(new NodeId(1), any)),
+                true,
+                home.resolve("metadata"),
+                disks,
+                java.util.Optional.empty(),
+                new NodeConfiguration.FirstPool(1, 1, 1, Compression.NONE),
+                new NodeConfiguration.Log(home.resolve("node.log"), "info"),
+                new NodeConfiguration.Limits(deviceBytes, 16 << 20, 1 << 20, 1 << 20, 85),
+                QueuePolicy.AUTO,
+                new Security.Unset(),
+                Optional.empty(),
+                1);
     }
 
     @AfterEach
