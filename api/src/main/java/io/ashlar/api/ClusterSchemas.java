@@ -235,6 +235,7 @@ public final class ClusterSchemas {
      * @param bytesPerDay the fill rate; absent until there are enough samples
      * @param samples number of samples behind the rate
      * @param seconds the time that they cover
+     * @param deviceAvailableBytes per id of a working device; absent from earlier releases
      */
     public record LocalCapacity(
             int node,
@@ -244,7 +245,8 @@ public final class ClusterSchemas {
             SortedMap<Integer, Long> blocks,
             @Nullable Long bytesPerDay,
             int samples,
-            long seconds) {}
+            long seconds,
+            @Nullable SortedMap<String, Long> deviceAvailableBytes) {}
 
     /**
      * Cluster capacity. Sizes are raw bytes, counting all replicas; only {@code

@@ -97,6 +97,8 @@ public final class NodeSchemas {
      * @param fileSystemUsedBytes used on its file system, by any program
      * @param fileSystemFreeBytes available to the node on that file system
      * @param formerLayoutBytes estimated data still to be migrated from an earlier on-disk layout
+     * @param replicas the in-sync replicas on it
+     * @param draining whether its replicas move to the node's other devices
      */
     public record Device(
             UUID id,
@@ -109,7 +111,12 @@ public final class NodeSchemas {
             @Nullable Long fileSystemUsedBytes,
             @Nullable Long fileSystemFreeBytes,
             @Nullable Long formerLayoutBytes,
-            @Nullable Long sizeBytes) {}
+            @Nullable Long sizeBytes,
+            @Nullable Integer replicas,
+            @Nullable Boolean draining) {}
+
+    /** Request: start ({@code DRAINING}) or end ({@code ACTIVE}) the drain of a device. */
+    public record DeviceState(@Nullable String state) {}
 
     /** Request: replace a failed device; with {@code force}, even if it held the last replica. */
     public record ReplaceDevice(@Nullable Boolean force) {}

@@ -117,6 +117,16 @@ public record PgRules(Set<Rule> off) {
         PROMOTE_STABLE,
         /** A learner is promoted with the device on which it caught up. */
         PROMOTE_DEVICE,
+        /** While a replica moves to another device, a write completes only when both have it. */
+        MOVE_MIRRORED,
+        /** A move does not copy a block that was written while it was being read. */
+        MOVE_SKIPS_WRITTEN,
+        /** The target of a move is marked as incomplete until it has every block. */
+        MOVE_MARKED,
+        /**
+         * A moved replica is deleted from its former device only after the reads in flight there.
+         */
+        MOVE_AFTER_READS,
         /** A block that no member has intact is marked as lost on learners too. */
         KEEP_LOST,
         /**

@@ -50,6 +50,11 @@ public final class ReplicationCounters {
     /** Replicas that this node deleted after it had left their groups. */
     public final LongAdder dropped = new LongAdder();
 
+    /** Replicas that moved between this node's devices, and the bytes copied for moves. */
+    public final LongAdder moved = new LongAdder();
+
+    public final LongAdder movedBytes = new LongAdder();
+
     /** Times that this node became primary of a group. */
     public final LongAdder primaryTerms = new LongAdder();
 }

@@ -1,5 +1,7 @@
 package io.ashlar.replication;
 
+import io.ashlar.replication.split.SplitAll;
+import io.ashlar.replication.group.device.DevicePlacement;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Space;
@@ -83,14 +85,12 @@ public final class ReplicationNode implements BlockGroups {
     private static final class Slot {
         final PlacementGroup group;
         final Shard shard;
-        final SplitDevice device;
         volatile GroupStatus status;
         volatile Optional<ScrubStatus> scrub = Optional.empty();
 
-        Slot(PlacementGroup group, Shard shard, SplitDevice device) {
+        Slot(PlacementGroup group, Shard shard) {
             this.group = group;
             this.shard = shard;
-            this.device = device;
             this.status = group.status();
         }
     }
@@ -135,14 +135,7 @@ public final class ReplicationNode implements BlockGroups {
     /** Read by all threads; each shard adds its own groups and iterates over {@link #byShard}. */
     private final Map<PgId, Slot> slots = new ConcurrentHashMap<>();
 
-    /**
-     * The devices that had data of each group when they were opened, whether or not this node is
-     * still in the group.
-     */
-    private final Map<PgId, List<ChunkDevice>> storedGroups = new ConcurrentHashMap<>();
-
-    /** The device of each group, recorded when it is chosen, before the group is loaded. */
-    private final Map<PgId, ChunkDevice> placements = new ConcurrentHashMap<>();
+    private final DevicePlacement placement;
 
     private final List<TreeMap<PgId, Slot>> byShard = new ArrayList<>();
 
@@ -182,6 +175,7 @@ public final class ReplicationNode implements BlockGroups {
             Executor loader,
             Consumer<String> fatal) {
         this.loader = loader;
+        this.placement = new DevicePlacement(transport.self().node(), this::openBeside);
         devices.forEach(this::register);
         this.shards = List.copyOf(shards);
         this.livenessShard = livenessShard;
@@ -234,9 +228,7 @@ public final class ReplicationNode implements BlockGroups {
     private void register(ChunkDevice disk) {
         SplitDevice device = new SplitDevice(disk);
         device.resumeDeletions(loader);
-        for (PgId pg : device.groups()) {
-            storedGroups.computeIfAbsent(pg, _ -> new CopyOnWriteArrayList<>()).add(device);
-        }
+placement.add(device);
         devices.add(device);
     }
 
@@ -290,7 +282,33 @@ public final class ReplicationNode implements BlockGroups {
     /** The device that holds the local replica of a group, if there is one. */
     public Optional<ChunkDevice> deviceOf(PgId pg) {
         Slot slot = slots.get(pg);
-        return slot == null ? Optional.empty() : Optional.of(slot.device);
+        return slot == null ? Optional.empty() : Optional.of(slot.group.device());
+    }
+
+    /** The working devices as the groups see them, each with its own chunks after a split. */
+    public List<ChunkDevice> devices() {
+        return List.copyOf(devices.stream().filter(device -> device.failure().isEmpty()).toList());
+    }
+
+    /** Whether a working device is deleting a replica chunk by chunk, which takes a while. */
+    public boolean isDeletingReplicas() {
+        return devices.stream().anyMatch(each -> each.failure().isEmpty() && each.isDeleting());
+    }
+
+    /**
+     * Moves the local replica of a group to another of this node's devices. It stays in sync
+     * meanwhile.
+     *
+     * @param done called exactly once, on any thread
+     */
+    public void moveReplica(PgId pg, DeviceId to, Consumer<MoveOutcome> done) {
+        Runnable refuse = () -> done.accept(new MoveOutcome.NotMoved("no such replica or device"));
+        device(to).ifPresentOrElse(target -> withGroup(pg, group -> group.moveTo(target, done), refuse), refuse);
+    }
+
+    /** Ends the move of a group's replica as soon as that is safe. It may still succeed. */
+    public void cancelMove(PgId pg, String reason) {
+        withGroup(pg, group -> group.cancelMove(reason), () -> {});
     }
 
     /** The group itself, for the simulation's invariants; use it only on its shard. */
@@ -384,7 +402,7 @@ public final class ReplicationNode implements BlockGroups {
         }
         boolean mayPlace = includesRegistration(state);
         placeLocalGroups(number);
-        for (PgId pg : storedGroups.keySet()) {
+        for (PgId pg : placement.groups()) {
             if (state.isPoolDeleted(pg.pool())
                     && mayPlace
                     && shardNumber(pg) == number
@@ -404,7 +422,7 @@ public final class ReplicationNode implements BlockGroups {
     /** Closes a group whose pool was split. It is opened again once its replica has been split. */
     private void close(int number, Slot slot) {
         PgId pg = slot.group.id();
-        slot.group.close();
+        slot.group.closeForSplit(views[number]);
         byShard.get(number).remove(pg);
         slots.remove(pg);
         closed.put(pg, slot);
@@ -498,12 +516,12 @@ public final class ReplicationNode implements BlockGroups {
         SplitDevice device;
         // All shards get a new view at once, and would choose the same device.
         synchronized (this) {
-            device = chooseDevice(pg, member).orElse(null);
+            device = chooseDevice(pg, member, state).orElse(null);
             if (device == null
-                    || (ordered != null && !splitOrder.beginOpening(pg, ordered, device))) {
+                    || (ordered != null && !splitOrder.beginOpening(pg, ordered))) {
                 return;
             }
-            placements.put(pg, device);
+            placement.noteStored(pg, device);
         }
         loading.get(number).put(pg, device);
         Runnable load = () -> load(number, pg, device, state, promised);
@@ -516,20 +534,7 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Splits the replica if its pool has been split since it was stored, and then loads it. */
     private void open(int number, PgId pg, SplitDevice device, Striping striping, Runnable load) {
-        int stored = device.storedGroupCount(pg).orElse(striping.count());
-        device.open(
-                pg,
-                striping,
-                loader,
-                isOpen -> {
-                    for (PgId child :
-                            pg.children(Math.max(stored, striping.initial()), striping.count())) {
-                        if (device.storedGroupCount(child).isPresent()) {
-                            storedGroups
-                                    .computeIfAbsent(child, _ -> new CopyOnWriteArrayList<>())
-                                    .add(device);
-                        }
-                    }
+new SplitAll(pg, striping, loader, placement::noteStored).open(device, devices, isOpen -> {
                     if (isOpen) {
                         load.run();
                     } else {
@@ -542,7 +547,7 @@ public final class ReplicationNode implements BlockGroups {
         Shard shard = shards.get(number);
         PlacementGroup group = null;
         try {
-            group = new PlacementGroup(pg, environment, shard, device, state, promised);
+            group = new PlacementGroup(pg, environment, shard, placement, device, state, promised);
         } catch (DeviceException e) {
             // The error has marked the device as failed, so the next view update chooses another.
             LOG.error("{} cannot be read from {}: {}", pg, device.id(), e.toString());
@@ -567,7 +572,7 @@ public final class ReplicationNode implements BlockGroups {
             placeAgain();
             return;
         }
-        Slot slot = new Slot(group, shards.get(number), device);
+        Slot slot = new Slot(group, shards.get(number));
         byShard.get(number).put(pg, slot);
         slots.put(pg, slot);
         closed.remove(pg);
@@ -604,7 +609,7 @@ public final class ReplicationNode implements BlockGroups {
                 || !isLocal(config)
                 || ownMember(config) != null
                 || node == null
-                || node.devices().contains(slot.device.id())) {
+                || node.devices().contains(slot.group.device().id())) {
             return;
         }
         place(number, config.id(), null, state, slot.group.epoch());
@@ -644,40 +649,36 @@ public final class ReplicationNode implements BlockGroups {
         NodeId self = environment.self().node();
         return config.members().containsKey(self)
                 || config.targets().contains(self)
-                || storedGroups.containsKey(config.id());
+                || placement.groups().contains(config.id());
     }
 
-    /**
-     * Prefers the device in the configuration, then one that has the group's data, then the least
-     * loaded one. Failed devices are skipped.
-     */
-    private Optional<SplitDevice> chooseDevice(PgId pg, @Nullable Member member) {
-        List<SplitDevice> working =
-                devices.stream().filter(device -> device.failure().isEmpty()).toList();
+    /** A group that was closed for a split stays on its device, if that works. */
+    private Optional<SplitDevice> chooseDevice(PgId pg, @Nullable Member member, ControlState state) {
         Slot former = closed.get(pg);
-        if (former != null && working.contains(former.device)) {
-            return Optional.of(former.device);
+        if (former != null && former.group.device().failure().isEmpty()) {
+            return device(former.group.device().id());
         }
-        if (working.isEmpty() && !slots.containsKey(pg) && (member != null || former != null)) {
+        if (former != null && !former.group.isQuiet()) {
+            placeAgain(); // the next device may be one that it still writes to
+            return Optional.empty();
+        }
+        Optional<SplitDevice> chosen =
+                placement.choose(pg, member, state).flatMap(device -> device(device.id()));
+        if (chosen.isEmpty() && !slots.containsKey(pg) && (member != null || former != null)) {
             return devices.stream().findFirst(); // so that it resigns
         }
-        for (SplitDevice device : working) {
-            if (member != null && member.device().equals(device.id())) {
-                return Optional.of(device);
-            }
-        }
-        for (SplitDevice device : working) {
-            if (storedGroups.getOrDefault(pg, List.of()).contains(device)) {
-                return Optional.of(device);
-            }
-        }
-        return working.stream().min(Comparator.comparingDouble(this::fullnessWithOneMore));
+        return chosen;
     }
 
-    /** Groups per byte of capacity, if the device gets one more. */
-    private double fullnessWithOneMore(ChunkDevice device) {
-        long groups = placements.values().stream().filter(place -> place == device).count();
-        return (groups + 1.0) / Math.max(1, device.space().sizeBytes());
+    private Optional<SplitDevice> device(DeviceId id) {
+        return devices.stream().filter(device -> device.id().equals(id)).findFirst();
+    }
+
+    /** Completes at once: the device has no replica from before a split, and deletes none. */
+    private boolean openBeside(PgId pg, ChunkDevice other, Striping striping) {
+        Optional<SplitDevice> device = device(other.id()).filter(each -> !each.isDeleting());
+        device.ifPresent(each -> each.open(pg, striping, loader, _ -> {}));
+        return device.isPresent();
     }
 
     private void onTick(int number, int count) {
@@ -707,8 +708,8 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Whether a local replica is too slow to join. Its ticks would only send join requests. */
     private boolean isKeptOut(Slot slot) {
-        return slot.device.failure().isEmpty()
-                && isKeptOut(slot.group.id(), environment.self().node(), slot.device.id());
+        return slot.group.device().failure().isEmpty()
+                && isKeptOut(slot.group.id(), environment.self().node(), slot.group.device().id());
     }
 
     private boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
@@ -733,8 +734,7 @@ public final class ReplicationNode implements BlockGroups {
                 .removeIf(slot -> {
                     boolean isOver = slot.group.isDeleted();
                     if (isOver) {
-                        storedGroups.remove(slot.group.id());
-                        placements.remove(slot.group.id());
+placement.forget(slot.group.id());
                         slots.remove(slot.group.id());
                         closed.remove(slot.group.id());
                         earlyRequests.remove(slot.group.id());

@@ -76,11 +76,12 @@ final class Convergence {
         return false;
     }
 
-    /** Whether all non-members have dropped their replicas of a group. */
+    /** Whether a group's replicas are dropped from all disks but those of its members. */
     private boolean isNowhereElse(PgConfig config) {
         for (SimNode node : cluster.simNodes()) {
-            if (!config.members().containsKey(node.id())) {
-                for (SimDisk disk : node.disks()) {
+            Member member = config.members().get(node.id());
+            for (SimDisk disk : node.disks()) {
+                if (member == null || !member.device().equals(disk.id())) {
                     // a failed disk cannot be erased
                     if (!disk.hasFailed() && !disk.digests(config.id()).isEmpty()) {
                         return false;

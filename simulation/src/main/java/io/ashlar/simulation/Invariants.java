@@ -157,6 +157,8 @@ final class Invariants implements SimDisk.Observer {
         boolean effective =
                 config != null
                         && config.primary().equals(disk.node())
+                        && config.members().values().stream()
+                                .anyMatch(member -> member.device().equals(disk.id()))
                         && append.entry().epoch() >= config.primaryEpoch();
         Payload data = append.blocks().data();
         ByteBuffer bytes = ByteBuffer.wrap(data.array(), data.offset(), data.length());

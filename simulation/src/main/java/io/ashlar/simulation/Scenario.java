@@ -45,6 +45,33 @@ public enum Scenario {
                     hectic(drawn.on(4, 2, 1, 1), FaultKind.MOVE_TARGETS, FaultKind.KILL)
                             .with(disksThatTakeTheirTime()),
             Scenario::shortLogs),
+    /**
+     * Replicas that keep moving between the disks of their nodes, under crashes and disk faults.
+     */
+    MOVED_REPLICAS(drawn ->
+            movedReplicas(
+                    drawn,
+                    FaultKind.KILL,
+                    FaultKind.POWER_CUT,
+                    FaultKind.POWER_CUT_OF_ALL,
+                    FaultKind.FREEZE_VIEW,
+                    FaultKind.PREFER_ANOTHER,
+                    FaultKind.MOVE_TARGETS,
+                    FaultKind.FAIL_DISK,
+                    FaultKind.FLICKER_ROOM,
+                    FaultKind.FLIP_BITS)),
+    /** Splits during such moves, and beside the copies that they leave behind. */
+    SPLITS_OF_MOVED_REPLICAS(drawn ->
+            splitting(
+                    movedReplicas(
+                            drawn.on(3, 2, 1, 1),
+                            FaultKind.KILL,
+                            FaultKind.POWER_CUT_OF_ALL,
+                            FaultKind.FREEZE_VIEW,
+                            FaultKind.MOVE_TARGETS))),
+    /** Many more moves, on disks that often stall. */
+    SLOWLY_MOVED_REPLICAS(
+            drawn -> movedReplicas(drawn, FaultKind.KILL).with(disksThatTakeTheirTime())),
     /** Deposed primaries with stale views, while replies to them are delayed. */
     BLIND_PRIMARY(drawn ->
             hectic(
@@ -550,6 +577,21 @@ public enum Scenario {
                                 0.02,
                                 50 * SimWorld.MILLI,
                                 drawn.log().flaw()));
+    }
+
+    private static Options movedReplicas(Options drawn, FaultKind... others) {
+        Options.Cluster cluster = drawn.cluster();
+        FaultKind[] kinds = Arrays.copyOf(others, others.length + 1);
+        kinds[others.length] = FaultKind.MOVE_REPLICAS;
+        return hectic(drawn)
+                .on(
+                        new Options.Cluster(
+                                cluster.nodes(),
+                                3,
+                                cluster.replicas(),
+                                cluster.inSyncMin(),
+                                cluster.groups()))
+                .with(FaultInjector.Settings.of(800 * SimWorld.MILLI, 3 * SimWorld.SECOND, kinds));
     }
 
     private static ReplicationSettings restless(ReplicationSettings drawn) {

@@ -3,12 +3,14 @@ package io.ashlar.simulation;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.ReplicationNode;
 import io.ashlar.simulation.workload.Bystander;
 import io.ashlar.simulation.workload.SimulatedOwner;
 import io.ashlar.simulation.world.SimDisk;
@@ -36,6 +38,7 @@ final class SimNode {
             SimProcess process,
             SimMetadata metadata,
             NodeProgram.Running program,
+            List<ChunkDevice> devices,
             @Nullable SimulatedOwner owner) {}
 
     private final SimulatedCluster cluster;
@@ -162,7 +165,7 @@ final class SimNode {
                             cluster::isWorking)
                     .start();
         }
-        life = new Life(process, metadata, program, owner);
+        life = new Life(process, metadata, program, devices, owner);
         new Registration(process, metadata, record, devices).begin();
     }
 
@@ -234,6 +237,35 @@ final class SimNode {
                                 _ -> {});
             }
         });
+    }
+
+    /** Starts to move all replicas to a random disk, and sometimes disturbs that. */
+    void moveReplicas() {
+        Life present = life;
+        if (present == null
+                || present.devices().isEmpty()
+                || !(present.program().groups() instanceof ReplicationNode groups)) {
+            return;
+        }
+        SimWorld world = cluster.world();
+        SimShard shard = present.process().shard("balancer");
+        ChunkDevice target = world.random().pick(present.devices());
+        long delayNanos = world.random().skewed(SimWorld.MILLI, SimWorld.SECOND);
+        for (PgId pg : cluster.log().newest().placementGroups().keySet()) {
+            shard.execute(() ->
+                    groups.moveReplica(
+                            pg, target.id(), outcome -> world.trace("%s on %s: %s", pg, id, outcome)));
+            if (world.random().chance(0.1)) {
+                shard.schedule(delayNanos, () -> groups.cancelMove(pg, "cancelled"));
+            }
+        }
+        SimDisk disk = cluster.disk(target.id());
+        if (disk != null && world.random().chance(0.05)) {
+            world.after(delayNanos, () -> disk.hang(world.random().skewed(1, 8 * SimWorld.SECOND)));
+        } else if (disk != null && world.random().chance(0.05)) {
+            world.after(delayNanos, () -> disk.setFull(true, true));
+            world.after(3 * delayNanos + SimWorld.SECOND, () -> disk.setFull(false, false));
+        }
     }
 
     void kill() {

@@ -654,6 +654,11 @@ public final class SimulatedCluster
     }
 
     @Override
+    public void moveReplicas(NodeId node) {
+        simNode(node).moveReplicas();
+    }
+
+    @Override
     public void drain(NodeId node) {
         replanner.setAdminState(node, NodeRecord.AdminState.DRAINING);
     }

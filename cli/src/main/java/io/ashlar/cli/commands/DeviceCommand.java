@@ -9,10 +9,53 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** {@code ashlar device}. */
-@Command(name = "device", description = "Replace failed devices.")
+@Command(name = "device", description = "Drain devices, and replace failed ones.")
 public final class DeviceCommand {
+    private static final String DEVICE_HELP = "The device's id, as shown by 'ashlar node show'.";
+
+    @Command(
+            name = "drain",
+            description = {
+                "Move all replicas off a device, to the other devices of its node.",
+                "They stay in sync meanwhile. The disk can be removed when 'ashlar node show' says 'drained'."
+            })
+    void drain(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
+            @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device) {
+        setState(
+                connection,
+                node,
+                device,
+                "DRAINING",
+                "drains; 'ashlar node show " + node + "' shows what is left");
+    }
+
+    @Command(
+            name = "uncordon",
+            description = "End the drain of a device, so that it gets its share of data again.")
+    void uncordon(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
+            @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device) {
+        setState(connection, node, device, "ACTIVE", "is active");
+    }
+
+    private static void setState(
+            Connection connection, int node, UUID device, String state, String result) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                "/v1/nodes/" + node + "/devices/" + device + "/state",
+                                new NodeSchemas.DeviceState(state));
+        connection.print(json, () -> "device " + device + " of node " + node + " " + result + "\n");
+    }
+
     @Command(
             name = "replace",
             description =
@@ -24,10 +67,7 @@ public final class DeviceCommand {
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NODE", description = "The node's id.") int node,
-            @Parameters(
-                            paramLabel = "DEVICE",
-                            description = "The device's id, as shown by 'ashlar node show'.")
-                    UUID device,
+            @Parameters(paramLabel = "DEVICE", description = DEVICE_HELP) UUID device,
             @Option(
                             names = "--force",
                             description =

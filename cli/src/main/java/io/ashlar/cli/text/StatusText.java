@@ -295,6 +295,10 @@ public final class StatusText {
         if (writable == null) {
             return "unknown";
         }
+        if (Boolean.TRUE.equals(device.draining())) {
+            Integer left = device.replicas();
+            return left == null || left == 0 ? "drained" : "draining, " + left + " replicas left";
+        }
         Long former = device.formerLayoutBytes();
         return (!writable
                         ? "full"

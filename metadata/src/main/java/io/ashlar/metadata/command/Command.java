@@ -3,6 +3,7 @@ package io.ashlar.metadata.command;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -83,6 +84,18 @@ public sealed interface Command {
 
     /** Raises a pool's minimum towards the one that {@link SetReplicas} asked for. */
     record RaiseInSyncMin(int pool) implements Version2 {}
+
+    /**
+     * Binds a member to another device of its node, in a configuration at {@code epoch + 1}. With
+     * its present device, this only ends the epoch.
+     *
+     * @param member the member's process, which proposes this
+     */
+    record MoveReplica(PgId pg, long expectedEpoch, ProcessId member, DeviceId device)
+            implements Version2 {}
+
+    /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
+    record DrainDevice(NodeId node, DeviceId device, boolean isDraining) implements Version2 {}
 
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}

@@ -59,6 +59,8 @@ public final class ControlStateMachine {
             case Command.RaiseInSyncMin c -> ReplicaCountRules.raiseMinimum(step, c);
             case Command.DeletePool c -> PoolRules.delete(step, c);
             case Command.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
+            case Command.MoveReplica c -> GroupRules.moveReplica(step, c);
+            case Command.DrainDevice c -> NodeRules.drainDevice(step, c);
             case Command.RetargetGroup c -> PoolRules.retarget(step, c);
             case Command.SealChap c -> HostRules.sealChap(step, c);
             case Command.ResealChap c -> HostRules.resealChap(step, c);

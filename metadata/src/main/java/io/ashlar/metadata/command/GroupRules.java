@@ -1,6 +1,8 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
@@ -13,6 +15,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Rules for changing a placement group's configuration (docs/protocol.md, "Configurations" and
@@ -23,11 +26,31 @@ final class GroupRules {
     private GroupRules() {}
 
     static Result reconfigure(Step step, Command.ReconfigureGroup command) {
-        PgConfig group = step.state().placementGroups().get(command.pg());
+        return ifCurrent(
+                step,
+                command.pg(),
+                command.expectedEpoch(),
+                command.proposer(),
+                group -> change(step, group, command));
+    }
+
+    static Result moveReplica(Step step, Command.MoveReplica command) {
+        return ifCurrent(
+                step,
+                command.pg(),
+                command.expectedEpoch(),
+                command.member(),
+                group -> move(step, group, command.member(), command.device()));
+    }
+
+    /** Applies a rule if the group is at the expected epoch, and the proposer is registered. */
+    private static Result ifCurrent(
+            Step step, PgId pg, long epoch, ProcessId proposer, Function<PgConfig, Result> rule) {
+        PgConfig group = step.state().placementGroups().get(pg);
         if (group == null) {
-            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + command.pg());
+            return step.rejected(Reason.NOT_FOUND, "there is no placement group " + pg);
         }
-        if (group.epoch() != command.expectedEpoch()) {
+        if (group.epoch() != epoch) {
             return step.rejected(
                     Reason.STALE,
                     "placement group "
@@ -35,15 +58,18 @@ final class GroupRules {
                             + " is at epoch "
                             + group.epoch()
                             + ", not "
-                            + command.expectedEpoch()
+                            + epoch
                             + "; decide again from the newest state");
         }
-        if (!step.state().isRegistered(command.proposer())) {
+        if (!step.state().isRegistered(proposer)) {
             return step.rejected(
                     Reason.STALE,
-                    command.proposer()
-                            + " is not the registered process of its node; register it first");
+                    proposer + " is not the registered process of its node; register it first");
         }
+        return rule.apply(group);
+    }
+
+    private static Result change(Step step, PgConfig group, Command.ReconfigureGroup command) {
         return switch (command.change()) {
             case Change.Remove change -> remove(step, group, command.proposer(), change);
             case Change.Add change -> add(step, group, command.proposer(), change);
@@ -134,6 +160,25 @@ final class GroupRules {
         }
         TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
         members.put(member.node(), member);
+        return step.applied(step.state().withGroup(next(step, group, members)));
+    }
+
+    private static Result move(Step step, PgConfig group, ProcessId proposer, DeviceId device) {
+        Member member = group.members().get(proposer.node());
+        NodeRecord node = step.state().nodes().get(proposer.node());
+        if (member == null
+                || node == null
+                || !group.isMember(proposer)
+                || !(node.devices().contains(device) || member.device().equals(device))) {
+            return step.rejected(
+                    Reason.STALE,
+                    "placement group %s: %s is not a member, or has no device %s; decide again from the newest state"
+                            .formatted(group.id(), proposer, device));
+        }
+        TreeMap<NodeId, Member> members = new TreeMap<>(group.members());
+        members.put(
+                member.node(),
+                new Member(member.node(), member.incarnation(), member.bootId(), device));
         return step.applied(step.state().withGroup(next(step, group, members)));
     }
 

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Commands about the cluster's identity and its nodes. */
@@ -214,8 +215,36 @@ final class NodeRules {
             return step.rejected(Reason.INVALID, node.id() + ": " + noDomain(domain));
         }
         NodeRecord.Settings settings =
-                new NodeRecord.Settings(weight, domain, node.settings().heir());
+                new NodeRecord.Settings(
+                        weight, domain, node.settings().heir(), node.settings().drainingDevices());
         return step.applied(step.state().withNode(node.with(node.adminState(), settings)));
+    }
+
+    /** Also forgets draining devices that the node no longer has, which bounds the set. */
+    static Result drainDevice(Step step, Command.DrainDevice command) {
+        NodeRecord node = step.state().nodes().get(command.node());
+        if (node == null) {
+            return noNode(step, command.node());
+        }
+        if (!node.devices().contains(command.device())) {
+            return step.rejected(
+                    Reason.NOT_FOUND,
+                    "%s has no working device %s; 'ashlar node show' lists its devices"
+                            .formatted(node.id(), command.device()));
+        }
+        TreeSet<DeviceId> draining = new TreeSet<>(node.settings().drainingDevices());
+        draining.retainAll(node.devices());
+        draining.remove(command.device());
+        if (command.isDraining()) {
+            draining.add(command.device());
+        }
+        if (draining.containsAll(node.devices())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "%s has no other device for these replicas; add a disk to it, or drain the whole node"
+                            .formatted(node.id()));
+        }
+        return step.applied(step.state().withNode(node.withDrainingDevices(draining)));
     }
 
     static Result setVoters(Step step, Command.SetVoters command) {

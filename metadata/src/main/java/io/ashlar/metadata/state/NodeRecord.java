@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -79,17 +81,28 @@ public record NodeRecord(
 
     /**
      * Its share of the replicas in proportion to others': what an administrator has set, or else
-     * the capacity of its devices in GiB. At least 1.
+     * the capacity in GiB of its devices that are not draining. At least 1.
      */
     public long weight() {
         if (settings.weight() > 0) {
             return settings.weight();
         }
         long bytes = 0;
-        for (long one : deviceBytes.values()) {
-            bytes += one;
+        for (var device : deviceBytes.entrySet()) {
+            bytes += isDraining(device.getKey()) ? 0 : device.getValue();
         }
         return Math.clamp((bytes + GIB / 2) / GIB, 1, Limits.WEIGHT_MAX);
+    }
+
+    /** Whether a device's replicas are to move to the node's other devices. */
+    public boolean isDraining(DeviceId device) {
+        return settings.drainingDevices().contains(device);
+    }
+
+    public NodeRecord withDrainingDevices(SortedSet<DeviceId> devices) {
+        return with(
+                adminState,
+                new Settings(settings.weight, settings.failureDomain, settings.heir, devices));
     }
 
     /** The same process with other devices: one has failed, or was replaced. */
@@ -178,12 +191,26 @@ public record NodeRecord(
      * @param weight 0 for the capacity of its devices
      * @param failureDomain empty for the one in its configuration
      * @param heir while it drains: the successor that takes its replicas and its vote
+     * @param drainingDevices may include devices that are absent; empty before format version 2
      */
-    public record Settings(int weight, String failureDomain, Optional<NodeId> heir) {
+    public record Settings(
+            int weight,
+            String failureDomain,
+            Optional<NodeId> heir,
+            SortedSet<DeviceId> drainingDevices) {
         public static final Settings NONE = new Settings(0, "", Optional.empty());
 
+        public Settings {
+            drainingDevices = Collections.unmodifiableSortedSet(new TreeSet<>(drainingDevices));
+        }
+
+        /** Without draining devices. */
+        public Settings(int weight, String failureDomain, Optional<NodeId> heir) {
+            this(weight, failureDomain, heir, new TreeSet<>());
+        }
+
         public Settings withHeir(Optional<NodeId> other) {
-            return new Settings(weight, failureDomain, other);
+            return new Settings(weight, failureDomain, other, drainingDevices);
         }
     }
 

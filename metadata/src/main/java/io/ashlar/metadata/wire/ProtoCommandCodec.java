@@ -39,6 +39,8 @@ public final class ProtoCommandCodec {
                             .setInSyncMin(inSyncMin);
             case Command.RaiseInSyncMin(int pool) ->
                     message.getRaiseInSyncMinBuilder().setPool(pool);
+            case Command.MoveReplica c -> message.setMoveReplica(ProtoDeviceCodec.toMessage(c));
+            case Command.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
         }
         return message.build();
     }
@@ -62,6 +64,8 @@ public final class ProtoCommandCodec {
                             message.getSetReplicas().getInSyncMin());
             case RAISE_IN_SYNC_MIN ->
                     new Command.RaiseInSyncMin(message.getRaiseInSyncMin().getPool());
+            case MOVE_REPLICA -> ProtoDeviceCodec.read(message.getMoveReplica());
+            case DRAIN_DEVICE -> ProtoDeviceCodec.read(message.getDrainDevice());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -42,6 +42,7 @@ public final class ProtoStateCodec {
                         .setInSyncMinWanted(pool.inSyncMinWanted());
             }
         }
+        message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
         return message.build();
     }
 
@@ -56,6 +57,7 @@ public final class ProtoStateCodec {
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {
             state = state.withPool(changed(state, changes), List.of());
         }
+        state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         return state;
     }
 

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
@@ -20,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Protects the formats of {@code control.proto}; {@code -Dgolden.update=true} writes the file. */
@@ -33,6 +38,12 @@ class ProtoCodecTest {
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
                             "a".repeat(64)),
                     new Command.RevokeTokenTree("alice", "bob"),
+                    new Command.MoveReplica(
+                            new PgId(1, 2),
+                            3,
+                            new ProcessId(new NodeId(4), 5),
+                            new DeviceId(new UUID(6, 7))),
+                    new Command.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
                     new Command.SetVoters(5),
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),

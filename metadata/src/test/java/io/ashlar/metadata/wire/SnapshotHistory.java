@@ -460,6 +460,10 @@ final class SnapshotHistory {
         state = state.withVersions(state.versions().withActive(2));
         state = state.withAdministration(state.administration().withVoters(3));
         state = withSplitPool(state);
+        NodeRecord node = Fixture.node(66, 1, "rack", 2);
+        state =
+                state.withNode(
+                        node.withDrainingDevices(new TreeSet<>(node.devices().subList(0, 1))));
         var token = new ApiToken("child", Role.VIEWER, "d".repeat(64), 1500, 0, "ci");
         return after(
                 new Snapshot(state, snapshot.sessions()),

@@ -23,6 +23,7 @@ final class RequiredRole {
             }
             case Command.SetAdminState _,
                     Command.SetNode _,
+                    Command.DrainDevice _,
                     Command.ReplaceNode _,
                     Command.RemoveNode _,
                     Command.SetNodeKey _,

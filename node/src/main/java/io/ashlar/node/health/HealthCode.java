@@ -27,7 +27,7 @@ public enum HealthCode {
     DEVICE_SLOW(WARNING, "Its replicas are not primaries, and fall behind if their pools allow."),
     CLOCK_SKEW(
             WARNING, "Schedules, token expiry, certificates and the audit log use a wrong time."),
-    DRAIN_BLOCKED(WARNING, "The node cannot be emptied or removed."),
+    DRAIN_BLOCKED(WARNING, "The node or device cannot be emptied or removed."),
     NVME_IDS_EXHAUSTED(WARNING, "Hosts cannot connect to this node by NVMe/TCP."),
     UPGRADE_INCOMPLETE(INFO, "Features that need newer formats are refused."),
     UCX_FALLBACK(INFO, "Replication works, with the latency of TCP."),

@@ -2,6 +2,7 @@ package io.ashlar.node.health;
 
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.ByteSize;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,21 @@ public record LocalChecks(NodeId node) {
                                                 .map(Path::toString)
                                                 .collect(Collectors.joining(", "))),
                         "run 'chmod o-rwx' on each"));
+    }
+
+    /**
+     * @param blocked draining devices whose replicas do not fit on the node's other devices
+     */
+    public List<Condition> deviceDrains(List<DeviceId> blocked) {
+        return blocked.stream()
+                .map(device ->
+                        HealthCode.DRAIN_BLOCKED.about(
+                                "device/" + device,
+                                "node %s: its other devices have no space for the replicas of device %s"
+                                        .formatted(node.value(), device),
+                                "add a disk to the node, or end the drain with 'ashlar device uncordon %s %s'"
+                                        .formatted(node.value(), device)))
+                .toList();
     }
 
     /**

@@ -101,6 +101,11 @@ public final class Metrics implements AutoCloseable {
                 "times that a scrub found no intact replica of a block");
         counter("ashlar.groups.learners", groups.learners, "catch-ups started, including restarts");
         counter("ashlar.groups.copied.bytes", groups.copiedBytes, "bytes copied to learners");
+        counter("ashlar.groups.device.moves", groups.moved, "replicas moved between local devices");
+        counter(
+                "ashlar.groups.device.moved.bytes",
+                groups.movedBytes,
+                "bytes copied between local devices");
         counter(
                 "ashlar.groups.copies.held.back",
                 groups.throttled,

@@ -42,6 +42,7 @@ import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
+import io.ashlar.node.devices.DeviceBalancer;
 import io.ashlar.node.devices.DeviceSet;
 import io.ashlar.node.devices.UsageRecorder;
 import io.ashlar.node.health.LocalChecks;
@@ -364,6 +365,13 @@ public final class NodeAssembly implements AutoCloseable {
                 "schedules",
                 new SnapshotScheduler(metadata, volumes.snapshots(), System::currentTimeMillis)
                         .start());
+
+        DeviceBalancer balancer =
+                opened(
+                        "device balancer",
+                        new DeviceBalancer(self, metadata::state, groups, clock)
+                                .start());
+        health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
         Metrics metrics = opened("metrics", new Metrics(self, metadata, groups, volumes.moves()));

@@ -289,6 +289,25 @@ paths:
       responses:
         '200': {description: The updated node, content: {application/json: {schema: {$ref: '#/components/schemas/Node'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/nodes/{node}/devices/{device}/state:
+    parameters:
+      - {$ref: '#/components/parameters/Node'}
+      - {name: device, in: path, required: true, description: Id of a working device, schema: {type: string, format: uuid}}
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setDeviceState
+      tags: [nodes]
+      summary: Start or end the drain of a device.
+      description: >-
+        `DRAINING`: the node moves the device's replicas to its other devices, and its weight no longer
+        includes the device. The drain is complete when the device has 0 `replicas`. `ACTIVE` ends it.
+        Needs format version 2.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [device drain, device uncordon]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceState'}}}}
+      responses:
+        '200': {description: The new state, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceState'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/nodes/{node}/devices/{device}/replace:
     parameters:
       - {$ref: '#/components/parameters/Node'}
@@ -1839,6 +1858,7 @@ components:
         bytesPerDay: {type: [integer, 'null'], format: int64}
         samples: {type: integer}
         seconds: {type: integer, format: int64}
+        deviceAvailableBytes: {type: [object, 'null'], additionalProperties: {type: integer, format: int64}, description: '`availableBytes` of each working device, by its id'}
     Audit:
       type: object
       required: [index, time, address, node, action]
@@ -2006,6 +2026,13 @@ components:
         fileSystemFreeBytes: {type: [integer, 'null'], format: int64}
         formerLayoutBytes: {type: [integer, 'null'], format: int64, description: Estimated bytes still to migrate from an older on-disk format}
         sizeBytes: {type: [integer, 'null'], format: int64, description: 'Size of its file system, or the configured limit; `capacityBytes` is the part that the device can use'}
+        replicas: {type: [integer, 'null'], description: In-sync replicas on it}
+        draining: {type: [boolean, 'null'], description: Whether its replicas move to the node's other devices}
+    DeviceState:
+      type: object
+      additionalProperties: false
+      properties:
+        state: {type: [string, 'null'], enum: [ACTIVE, DRAINING, null]}
     ReplaceDevice:
       type: object
       additionalProperties: false

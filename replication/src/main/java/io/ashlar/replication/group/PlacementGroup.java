@@ -13,6 +13,7 @@ import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.replication.GroupStatus;
+import io.ashlar.replication.MoveOutcome;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -20,6 +21,9 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.backup.Follower;
 import io.ashlar.replication.group.backup.LocalReads;
+import io.ashlar.replication.group.device.DevicePlacement;
+import io.ashlar.replication.group.device.ReplicaDevice;
+import io.ashlar.replication.group.device.ReplicaLocation;
 import io.ashlar.replication.group.maintenance.ScrubRecord;
 import io.ashlar.replication.group.primary.Membership;
 import io.ashlar.replication.group.primary.Primary;
@@ -52,7 +56,9 @@ public final class PlacementGroup {
     private final PgId id;
     private final GroupEnvironment environment;
     private final Shard shard;
+    private final ReplicaDevice device;
     private final Replica replica;
+    private final ReplicaLocation location;
     private final Follower follower;
     private @Nullable JobBoard jobsSeen;
 
@@ -86,13 +92,15 @@ public final class PlacementGroup {
             PgId id,
             GroupEnvironment environment,
             Shard shard,
-            ChunkDevice device,
+            DevicePlacement placement,
+            ChunkDevice holder,
             ControlState view,
             long promised) {
         this.epoch = promised;
         this.id = id;
         this.environment = environment;
         this.shard = shard;
+        this.device = new ReplicaDevice(holder, shard);
         this.replica = new Replica(id, device, shard, environment.settings().logEntriesMax());
         this.proposals = new Proposals(id, environment, shard, replica, this::settleProposals);
         this.context =
@@ -101,7 +109,8 @@ public final class PlacementGroup {
         this.follower =
                 new Follower(context, environment, shard, replica, this::epoch, this::mayAnswer);
         this.membership = new Membership(context, environment);
-        this.removal = new ReplicaRemoval(context, environment, shard, replica, follower);
+        this.location = new ReplicaLocation(context, environment, placement, device, replica);
+        this.removal = new ReplicaRemoval(context, environment, shard, replica, follower, location);
         this.resignation = new Resignation(id, environment, replica);
         this.localReads = new LocalReads(context, environment, replica, follower);
         this.scrubRecord =
@@ -116,6 +125,24 @@ public final class PlacementGroup {
 
     public PgId id() {
         return id;
+    }
+
+    /** The device that holds the replica now. Thread-safe. */
+    public ChunkDevice device() {
+        return device.current();
+    }
+
+    /** Moves the replica to another local device. {@code done} is called exactly once. */
+    public void moveTo(ChunkDevice target, Consumer<MoveOutcome> done) {
+        assert shard.isCurrent();
+        markActive();
+        location.moveTo(target, resignation.isInProgress() ? null : config, done);
+    }
+
+    /** Ends a move as soon as that is safe. */
+    public void cancelMove(String reason) {
+        assert shard.isCurrent();
+        location.cancelMove(reason);
     }
 
     public GroupStatus status() {
@@ -172,13 +199,14 @@ public final class PlacementGroup {
                 closePrimary();
             }
             follower.stop();
+            location.cancelMove(reason);
             resignation.announce(config);
         }
     }
 
-    /** Whether this process has resigned because its device failed. */
+    /** Whether this process has resigned because its device failed, and writes to no other. */
     public boolean hasLostItsDevice() {
-        return resignation.isInProgress() && replica.device().failure().isPresent();
+        return resignation.isInProgress() && device.failure().isPresent() && location.isQuiet();
     }
 
     /** The primary has resigned, so a takeover need not wait for the grace period. */
@@ -215,6 +243,7 @@ public final class PlacementGroup {
     /** Whether the group's pool is deleted, and this node has no data of it left. */
     public boolean isDeleted() {
         return context.view().isPoolDeleted(id.pool())
+                && location.isSettled()
                 && (removal.isDropped() || replica.device().failure().isPresent());
     }
 
@@ -261,8 +290,23 @@ public final class PlacementGroup {
         return context.groupCount();
     }
 
+    /**
+     * Closes this instance for a split. A move ends, on the device that the split has kept.
+     *
+     * @param split a state in which the pool {@linkplain #isSplitIn is split}
+     */
+    public void closeForSplit(ControlState split) {
+        location.endMove(split.placementGroups().get(id));
+        close();
+    }
+
+    /** Whether no write to another local device is in flight. */
+    public boolean isQuiet() {
+        return location.isQuiet();
+    }
+
     /** Ends this process's role. Nothing more is written to the replica or answered from it. */
-    public void close() {
+    private void close() {
         config = null;
         closePrimary();
         follower.stop();
@@ -275,6 +319,7 @@ public final class PlacementGroup {
         configSinceNanos = environment.clock().nanos();
         boolean promisedMore = epoch > next.epoch();
         epoch = Math.max(epoch, next.epoch());
+        location.onConfig(next);
         if (resignation.isMisplaced(next)) {
             leave(
                     "the replica is on "
@@ -361,12 +406,14 @@ public final class PlacementGroup {
         assert shard.isCurrent();
         long now = environment.clock().nanos();
         localReads.onTick(now);
+        location.onTick(config, removal.isDropped(), now);
         checkRole(now);
         PgConfig current = config;
         isIdle =
                 current != null
                         && epoch == current.epoch()
                         && !hasJob
+                        && location.isSettled()
                         && !resignation.isInProgress()
                         && proposals.isEmpty()
                         && (primary == null
@@ -490,6 +537,9 @@ public final class PlacementGroup {
             return;
         }
         joinedNanos = now;
+        if (removal.isDropped()) {
+            location.placeAnew();
+        }
         LearnState learn = replica.learnState();
         environment
                 .transport()
@@ -515,6 +565,9 @@ public final class PlacementGroup {
             return true;
         }
         follower.stop();
+        if (location.leaveFullDevice()) {
+            follower.forgetJoins();
+        }
         return replica.recover();
     }
 
@@ -557,7 +610,8 @@ public final class PlacementGroup {
                 }
             }
             case GroupMessage.LearnStart start -> {
-                if (acceptsEpoch(start.epoch(), start.primaryEpoch())) {
+                // During a move, this answers a join from before the last promotion.
+                if (acceptsEpoch(start.epoch(), start.primaryEpoch()) && !location.isMoving()) {
                     removal.markInUse();
                     follower.onLearnStart(from, start);
                 }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.group.backup.Follower;
 import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.device.ReplicaLocation;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ final class ReplicaRemoval {
     private final Shard shard;
     private final Replica replica;
     private final Follower follower;
+    private final ReplicaLocation location;
     private boolean mayHold = true;
     private boolean isDropped;
     private boolean isAwaitingReadIndex;
@@ -40,9 +42,11 @@ final class ReplicaRemoval {
             GroupEnvironment environment,
             Shard shard,
             Replica replica,
-            Follower follower) {
-        this.pg = group.id();
-        this.group = group;
+            Follower follower,
+            ReplicaLocation location) {
+        this.location = location;
+this.pg = group.id();
+this.group = group;
         this.environment = environment;
         this.shard = shard;
         this.replica = replica;
@@ -54,6 +58,7 @@ final class ReplicaRemoval {
     void markInUse() {
         mayHold = true;
         isDropped = false;
+        location.markInUse();
     }
 
     /** Whether the device has confirmed the deletion. */
@@ -119,6 +124,9 @@ final class ReplicaRemoval {
         replica.drop(stored -> {
             mayHold |= !stored;
             isDropped = !mayHold;
+            if (isDropped) {
+                location.onDropped();
+            }
         });
     }
 }

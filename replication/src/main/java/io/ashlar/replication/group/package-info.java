@@ -3,7 +3,8 @@
  * configuration, determines this process's role, and dispatches messages to {@code primary} or
  * {@code backup} (which includes learners). A primary also runs {@code catchup} and {@code
  * maintenance}. These depend on {@code blocks} (block access at a primary), {@code replica} (the
- * local log and view) and {@code shared} (process-wide state and budgets).
+ * local log and view), {@code device} (moves between local devices) and {@code shared}
+ * (process-wide state and budgets).
  */
 @NullMarked
 package io.ashlar.replication.group;

@@ -54,9 +54,10 @@ public final class SplitOrder {
 
     private int groupCount(PgId pg) {
         Integer open = groupCounts.get(pg);
-        if (open != null) {
-            return open;
-        }
+        return open == null ? lowestStoredCount(pg) : open;
+    }
+
+    private int lowestStoredCount(PgId pg) {
         int lowest = Integer.MAX_VALUE;
         for (SplitDevice device : devices) {
             if (device.failure().isEmpty()) {
@@ -67,16 +68,14 @@ public final class SplitOrder {
     }
 
     /**
-     * Records that a group is about to be opened on a device, if it still {@link #mayOpen}. No
+     * Records that a group is about to be opened, if it still {@link #mayOpen}. No
      * earlier instance of it may be running.
      */
-    public synchronized boolean beginOpening(PgId pg, Striping striping, SplitDevice device) {
+    public synchronized boolean beginOpening(PgId pg, Striping striping) {
         if (!mayOpen(pg, striping)) {
             return false;
         }
-        OptionalInt stored =
-                device.failure().isEmpty() ? device.storedGroupCount(pg) : OptionalInt.empty();
-        groupCounts.put(pg, stored.orElse(striping.count()));
+groupCounts.put(pg, Math.min(lowestStoredCount(pg), striping.count()));
         return true;
     }
 

@@ -30,6 +30,7 @@ public final class Mutants {
         all.addAll(LOANS);
         all.addAll(WRITES);
         all.addAll(LEARNERS);
+        all.addAll(DEVICE_MOVES);
         all.addAll(DAMAGE);
         all.addAll(RESTARTS);
         all.addAll(CACHES);
@@ -317,6 +318,29 @@ public final class Mutants {
                             "a primary whose device has failed stays primary",
                             Scenario.FAILING_DISKS,
                             400));
+
+    private static final List<Mutant> DEVICE_MOVES =
+            List.of(
+                    Mutant.of(
+                            PgRules.Rule.MOVE_MIRRORED,
+                            "a write is acknowledged before a move's target has it",
+                            Scenario.SLOWLY_MOVED_REPLICAS,
+                            100),
+                    Mutant.of(
+                            PgRules.Rule.MOVE_SKIPS_WRITTEN,
+                            "a move's copy undoes a newer write",
+                            Scenario.SLOWLY_MOVED_REPLICAS,
+                            100),
+                    Mutant.of(
+                            PgRules.Rule.MOVE_MARKED,
+                            "the target of an interrupted move passes for a replica",
+                            Scenario.SLOWLY_MOVED_REPLICAS,
+                            100),
+                    Mutant.of(
+                            PgRules.Rule.MOVE_AFTER_READS,
+                            "a read finds its replica deleted after a move",
+                            Scenario.SLOWLY_MOVED_REPLICAS,
+                            100));
 
     private static final List<Mutant> RESTARTS =
             List.of(

@@ -232,6 +232,7 @@ public final class FaultInjector {
                 later(() -> target.fillDisk(node, false, false));
             }
             case FLICKER_ROOM -> flickerRoom(node, 40);
+            case MOVE_REPLICAS -> target.nodes().forEach(target::moveReplicas);
             case HANG_DISK -> target.hangDisk(node, 3 * length());
             case FLIP_BITS -> {
                 List<NodeId> nodes = target.nodes();

@@ -91,6 +91,8 @@ public enum FaultKind {
     SPLIT_BESIDE_BLIND_NODE(Frequency.ON_REQUEST),
     /** A disk is repeatedly full for a moment. */
     FLICKER_ROOM(Frequency.ON_REQUEST),
+    /** Replicas move between the disks of their nodes. Some moves are cancelled or disturbed. */
+    MOVE_REPLICAS(Frequency.ON_REQUEST),
     /** A disk hangs for a while, without an error. */
     HANG_DISK(Frequency.ON_REQUEST),
     /**

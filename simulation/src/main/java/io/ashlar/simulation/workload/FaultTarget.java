@@ -67,6 +67,9 @@ public interface FaultTarget {
     /** Splits the groups of a random pool, unless it has many. */
     void split();
 
+    /** Moves the node's replicas to another of its disks. */
+    void moveReplicas(NodeId node);
+
     /** Drains the node. */
     void drain(NodeId node);
 

@@ -34,11 +34,11 @@ final class DocumentedCommandsIT {
     private static final List<String> PAGES = List.of("docs/operations.md", "docs/hosts.md");
 
     /**
-     * What needs a disk that has failed, a snapshot of half an hour ago, or another cluster: tests
-     * of their own run these verbs.
+     * What needs a device's id, a snapshot of half an hour ago, or another cluster: tests of their
+     * own run these verbs.
      */
     private static final List<String> ELSEWHERE =
-            List.of("ashlar device replace", "ashlar volume rewind", "ashlar dev");
+            List.of("ashlar device", "ashlar volume rewind", "ashlar dev");
 
     private static final String QUESTION = "pass --yes";
 

@@ -387,5 +387,8 @@ final class EveryVerbIT {
         disk.repair();
         verbs.run("device replace", "2", device.path("id").asString());
         cluster.awaitHealthy();
+        String other = cluster.device(2, 1).path("id").asString();
+        verbs.run("device drain", "2", other);
+        verbs.run("device uncordon", "2", other);
     }
 }

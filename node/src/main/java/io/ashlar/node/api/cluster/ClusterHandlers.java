@@ -132,7 +132,7 @@ public final class ClusterHandlers {
                 control.isLeader(),
                 local.isReady(),
                 state.index(),
-                local.devices().stream().map(this::device).toList(),
+                local.devices().stream().map(device -> device(device, state)).toList(),
                 ScrubHandlers.view(local.scrubs(), state),
                 new NodeSchemas.NodeKeys(
                         local.keys().keys().ids().stream().map(KeyId::toString).toList(),
@@ -145,7 +145,13 @@ public final class ClusterHandlers {
                 local.canVote());
     }
 
-    private NodeSchemas.Device device(LocalDevice device) {
+    private NodeSchemas.Device device(LocalDevice device, ControlState state) {
+        NodeRecord node = state.nodes().get(local.self().node());
+        long replicas =
+                state.placementGroups().values().stream()
+                        .map(group -> group.members().get(local.self().node()))
+                        .filter(member -> member != null && member.device().equals(device.id()))
+                        .count();
         Space space = device.device().map(ChunkDevice::space).orElse(null);
         String failure =
                 device.failure()
@@ -162,7 +168,9 @@ public final class ClusterHandlers {
                 space == null ? null : space.fileSystem().usedBytes(),
                 space == null ? null : space.fileSystem().freeBytes(),
                 device.device().map(ChunkDevice::formerBytes).orElse(null),
-                space == null ? null : space.sizeBytes());
+                space == null ? null : space.sizeBytes(),
+                (int) replicas,
+                node != null && node.isDraining(device.id()));
     }
 
     ClusterSchemas.Status status() {

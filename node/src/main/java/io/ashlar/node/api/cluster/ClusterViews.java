@@ -137,7 +137,7 @@ public final class ClusterViews {
 
     private static NodeSchemas.Device unknown(UUID id) {
         return new NodeSchemas.Device(
-                id, null, null, null, null, null, null, null, null, null, null);
+                id, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     List<VolumeSchemas.Pool> pools() {

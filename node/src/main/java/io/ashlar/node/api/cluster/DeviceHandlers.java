@@ -4,6 +4,7 @@ import io.ashlar.api.NodeSchemas;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
@@ -21,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Replaces a failed device. The request is forwarded to the device's node. */
+/** Drains and replaces devices. A replacement is forwarded to the device's node. */
 public final class DeviceHandlers {
     /** Covers closing the old device and formatting the new one. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofSeconds(60);
@@ -47,6 +48,26 @@ public final class DeviceHandlers {
                                 p.get("node"),
                                 p.get("device"),
                                 r.body(NodeSchemas.ReplaceDevice.class)));
+        routes.add(
+                "PUT",
+                "/v1/nodes/{node}/devices/{device}/state",
+                (r, p) ->
+                        setState(
+                                p.get("node"),
+                                p.get("device"),
+                                r.body(NodeSchemas.DeviceState.class)));
+    }
+
+    private ApiResponse setState(String node, String device, NodeSchemas.DeviceState request) {
+        boolean isDraining = "DRAINING".equals(request.state());
+        if (!isDraining && !"ACTIVE".equals(request.state())) {
+            throw ApiException.invalid(
+                    "there is no state '" + request.state() + "' of a device",
+                    "give ACTIVE or DRAINING");
+        }
+        NodeId id = ClusterHandlers.named(control.current(), node).id();
+        control.submit(new Command.DrainDevice(id, parse(device), isDraining));
+        return ApiResponse.ok(request);
     }
 
     ApiResponse replace(String node, String device, NodeSchemas.ReplaceDevice request) {
@@ -83,8 +104,7 @@ public final class DeviceHandlers {
                     409,
                     "in_use",
                     "device " + id + " works",
-                    "only a device that has failed is replaced; drain the node to take out one that"
-                            + " works");
+                    "only a device that has failed is replaced; to take out one that works, start with 'ashlar device drain'");
         }
         if (!Boolean.TRUE.equals(request.force())) {
             checkNotLastCopy(state, record.id(), id);

@@ -55,11 +55,14 @@ public final class CapacityHandlers {
                         .flatMap(d -> d.device().stream())
                         .filter(d -> d.failure().isEmpty())
                         .toList();
+        NodeRecord node = control.newest().nodes().get(local.self().node());
+        SortedMap<String, Long> availableByDevice = new TreeMap<>();
         for (ChunkDevice device : devices) {
             Space space = device.space();
             capacity += space.capacityBytes();
             used += space.usedBytes();
-            available += space.availableBytes();
+            available += node != null && node.isDraining(device.id()) ? 0 : space.availableBytes();
+            availableByDevice.put(device.id().toString(), space.availableBytes());
             blocks(device).forEach((pool, count) -> blocks.merge(pool, count, Long::sum));
         }
         Growth growth = local.growth();
@@ -71,7 +74,8 @@ public final class CapacityHandlers {
                 blocks,
                 growth.isKnown() ? growth.bytesPerDay() : null,
                 growth.samples(),
-                growth.seconds());
+                growth.seconds(),
+                availableByDevice);
     }
 
     private SortedMap<Integer, Long> blocks(ChunkDevice device) {

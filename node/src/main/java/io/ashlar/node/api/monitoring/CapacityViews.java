@@ -83,14 +83,19 @@ final class CapacityViews {
     }
 
     /**
-     * Writable bytes. Chunks are striped over all groups, so the node that fills first is the
-     * limit.
+     * Writable bytes. Chunks are striped over all groups, so the node or device that fills first is
+     * the limit.
      */
     private long left(Pool pool) {
         SortedMap<NodeId, Integer> groups = new TreeMap<>();
+        Map<String, Integer> replicas = new TreeMap<>();
         for (PgConfig group : state.placementGroups().values()) {
             if (group.id().pool() == pool.id()) {
                 group.targets().forEach(node -> groups.merge(node, 1, Integer::sum));
+                group.members()
+                        .values()
+                        .forEach(member ->
+                                replicas.merge(member.device().toString(), 1, Integer::sum));
             }
         }
         double least = Double.MAX_VALUE;
@@ -99,9 +104,27 @@ final class CapacityViews {
             if (node != null) {
                 double free = node.availableBytes();
                 least = Math.min(least, free * pool.pgCount() / share.getValue());
+                least = Math.min(least, bytesPerGroup(node, replicas) * pool.pgCount());
             }
         }
         return least == Double.MAX_VALUE ? 0 : (long) least;
+    }
+
+    /**
+     * How much each of a pool's groups can grow until a device of the node is full. A full device
+     * stops all of the node's groups.
+     *
+     * @param replicas of the pool, by device id
+     */
+    private static double bytesPerGroup(LocalCapacity node, Map<String, Integer> replicas) {
+        Map<String, Long> devices = node.deviceAvailableBytes();
+        return (devices == null ? Map.<String, Long>of() : devices)
+                .entrySet().stream()
+                        .filter(each -> each.getValue() == 0 || replicas.containsKey(each.getKey()))
+                        .mapToDouble(each ->
+                                (double) each.getValue() / replicas.getOrDefault(each.getKey(), 1))
+                        .min()
+                        .orElse(Double.POSITIVE_INFINITY);
     }
 
     private List<ClusterSchemas.DomainCapacity> domains() {

@@ -10,6 +10,8 @@ import io.ashlar.common.Crc32c;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiRequest;
@@ -54,8 +56,7 @@ public final class DigestHandler {
         Optional<ChunkId> from = after == null ? Optional.empty() : Optional.of(parseChunk(after));
         List<NodeSchemas.ChunkDigest> digests = new ArrayList<>();
         ChunkId last = null;
-        for (ChunkDevice device :
-                local.devices().stream().flatMap(d -> d.device().stream()).toList()) {
+        for (ChunkDevice device : devicesOf(pg)) {
             List<ChunkId> chunks =
                     await(done -> device.chunks(pg, from, limit, Runnable::run, done::complete));
             for (ChunkId chunk : chunks) {
@@ -69,11 +70,20 @@ public final class DigestHandler {
                                     isCounted ? blocks(device, pg, chunk) : null));
                 }
             }
-            // A group is stored on one device per node, so at most one device has its chunks.
             last = chunks.size() == limit ? chunks.getLast() : last;
         }
         return new NodeSchemas.Digests(
                 local.self().node().value(), pg.toString(), digests, next(last));
+    }
+
+    /** A member's own device, since another may have a copy while the replica moves. */
+    private List<ChunkDevice> devicesOf(PgId pg) {
+        PgConfig config = control.newest().placementGroups().get(pg);
+        Member member = config == null ? null : config.members().get(local.self().node());
+        return local.devices().stream()
+                .filter(device -> member == null || member.device().equals(device.id()))
+                .flatMap(device -> device.device().stream())
+                .toList();
     }
 
     /** Counts the allocated blocks; zero blocks take no space. */

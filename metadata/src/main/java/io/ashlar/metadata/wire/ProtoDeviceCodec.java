@@ -1,0 +1,86 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.wire.proto.Proto;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** The commands and state of {@code control.proto} that concern devices. */
+final class ProtoDeviceCodec {
+    private ProtoDeviceCodec() {}
+
+    static Proto.MoveReplica toMessage(Command.MoveReplica command) {
+        return Proto.MoveReplica.newBuilder()
+                .setPool(command.pg().pool())
+                .setGroup(command.pg().index())
+                .setExpectedEpoch(command.expectedEpoch())
+                .setDevice(toMessage(command.member().node(), command.device()))
+                .setIncarnation(command.member().incarnation())
+                .build();
+    }
+
+    static Command read(Proto.MoveReplica message) {
+        return new Command.MoveReplica(
+                new PgId(message.getPool(), message.getGroup()),
+                message.getExpectedEpoch(),
+                new ProcessId(node(message.getDevice()), message.getIncarnation()),
+                device(message.getDevice()));
+    }
+
+    static Proto.DrainDevice toMessage(Command.DrainDevice command) {
+        return Proto.DrainDevice.newBuilder()
+                .setDevice(toMessage(command.node(), command.device()))
+                .setIsDraining(command.isDraining())
+                .build();
+    }
+
+    static Command read(Proto.DrainDevice message) {
+        return new Command.DrainDevice(
+                node(message.getDevice()), device(message.getDevice()), message.getIsDraining());
+    }
+
+    static List<Proto.NodeDevice> drainingDevices(ControlState state) {
+        return state.nodes().values().stream()
+                .flatMap(node ->
+                        node.settings().drainingDevices().stream()
+                                .map(device -> toMessage(node.id(), device)))
+                .toList();
+    }
+
+    static ControlState withDrainingDevices(ControlState state, List<Proto.NodeDevice> devices) {
+        for (Proto.NodeDevice entry : devices) {
+            NodeRecord node = state.nodes().get(node(entry));
+            if (node == null) {
+                throw new WireFormatException("a draining device of a missing node");
+            }
+            TreeSet<DeviceId> draining = new TreeSet<>(node.settings().drainingDevices());
+            draining.add(device(entry));
+            state = state.withNode(node.withDrainingDevices(draining));
+        }
+        return state;
+    }
+
+    private static Proto.NodeDevice toMessage(NodeId node, DeviceId device) {
+        return Proto.NodeDevice.newBuilder()
+                .setNode(node.value())
+                .setDeviceHigh(device.value().getMostSignificantBits())
+                .setDeviceLow(device.value().getLeastSignificantBits())
+                .build();
+    }
+
+    private static NodeId node(Proto.NodeDevice message) {
+        return new NodeId(message.getNode());
+    }
+
+    private static DeviceId device(Proto.NodeDevice message) {
+        return new DeviceId(new UUID(message.getDeviceHigh(), message.getDeviceLow()));
+    }
+}

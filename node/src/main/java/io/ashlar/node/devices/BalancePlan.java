@@ -1,0 +1,186 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Chooses moves of replicas between one node's devices, from one measurement of them. Draining
+ * devices are emptied first. Then replicas move from devices above the mean fill to those below it.
+ * Each such move lowers the variance of the fill, so the plan ends. Not thread-safe.
+ */
+final class BalancePlan {
+    /** Devices may differ by this part of the fullest one's fill. */
+    private static final double TOLERANCE = 0.05;
+
+    /** Smaller differences of fill are never worth a move. */
+    private static final double GAP_MIN = 0.005;
+
+    /** A move may reverse a difference, up to this part of it. */
+    private static final double OVERSHOOT_MAX = 0.8;
+
+    /** A drain stops here, because a single full device stops all writes to its node. */
+    private static final double DRAIN_FILL_MAX = 0.95;
+
+    /** A device as the planned moves leave it. */
+    static final class Disk {
+        final DeviceId id;
+        final long usableBytes;
+        final boolean isDraining;
+
+        /** The estimated size of each replica that may move. */
+        final Map<PgId, Long> replicas = new TreeMap<>();
+
+        long usedBytes;
+
+        /**
+         * @param usableBytes the usage at which it refuses writes
+         */
+        Disk(DeviceId id, long usableBytes, long usedBytes, boolean isDraining) {
+            this.id = id;
+            this.usableBytes = Math.max(1, usableBytes);
+            this.usedBytes = usedBytes;
+            this.isDraining = isDraining;
+        }
+
+        double fill() {
+            return share(usedBytes);
+        }
+
+        double share(long bytes) {
+            return (double) bytes / usableBytes;
+        }
+    }
+
+    /**
+     * @param bytes the estimated size of the replica
+     */
+    record Move(PgId pg, DeviceId from, DeviceId to, long bytes) {}
+
+    private final List<Disk> disks;
+    private final List<Disk> active;
+    private final boolean evensOut;
+    private final Set<DeviceId> busy = new HashSet<>();
+
+    /**
+     * @param evensOut false to plan drains only
+     */
+    BalancePlan(List<Disk> disks, boolean evensOut) {
+        this.disks = List.copyOf(disks);
+        this.active = disks.stream().filter(disk -> !disk.isDraining).toList();
+        this.evensOut = evensOut;
+    }
+
+    /** The devices that may have to give up replicas. Only their replicas need to be measured. */
+    List<Disk> sources() {
+        double emptiest = active.stream().mapToDouble(Disk::fill).min().orElse(1);
+        double threshold = Math.max(meanFill(), emptiest + tolerance());
+        return disks.stream()
+                .filter(disk -> disk.isDraining || (evensOut && disk.fill() > threshold))
+                .sorted(
+                        Comparator.comparing((Disk disk) -> disk.isDraining)
+                                .thenComparingDouble(Disk::fill)
+                                .reversed())
+                .toList();
+    }
+
+    /** Returns a move between two idle devices, which stay busy until {@link #onEnded}. */
+    Optional<Move> next() {
+        Disk to =
+                active.stream()
+                        .filter(disk -> !busy.contains(disk.id))
+                        .min(Comparator.comparingDouble(Disk::fill))
+                        .orElse(null);
+        for (Disk from : sources()) {
+            if (to != null && !busy.contains(from.id)) {
+                Optional<PgId> pg = from.isDraining ? toDrain(from, to) : toEvenOut(from, to);
+                if (pg.isPresent()) {
+                    return Optional.of(begin(pg.get(), from, to));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The largest replica that fits, so that the small ones remain to even out the fill. */
+    private static Optional<PgId> toDrain(Disk from, Disk to) {
+        return from.replicas.entrySet().stream()
+                .filter(replica -> to.fill() + to.share(replica.getValue()) <= DRAIN_FILL_MAX)
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey);
+    }
+
+    /** The replica that comes closest to bringing one of the two devices to the mean. */
+    private Optional<PgId> toEvenOut(Disk from, Disk to) {
+        double mean = meanFill();
+        double gap = from.fill() - to.fill();
+        if (to.fill() >= mean || gap <= tolerance()) {
+            return Optional.empty();
+        }
+        double wanted =
+                Math.min(
+                        (from.fill() - mean) * from.usableBytes,
+                        (mean - to.fill()) * to.usableBytes);
+        return from.replicas.entrySet().stream()
+                .filter(replica -> {
+                    long bytes = replica.getValue();
+                    return bytes > 0
+                            && from.share(bytes) + to.share(bytes) < (1 + OVERSHOOT_MAX) * gap
+                            && to.fill() + to.share(bytes) < Math.min(1, from.fill());
+                })
+                .min(Comparator.comparingDouble(replica -> Math.abs(replica.getValue() - wanted)))
+                .map(Map.Entry::getKey);
+    }
+
+    private Move begin(PgId pg, Disk from, Disk to) {
+        long bytes = from.replicas.getOrDefault(pg, 0L);
+        from.replicas.remove(pg);
+        busy.add(from.id);
+        busy.add(to.id);
+        Move move = new Move(pg, from.id, to.id, bytes);
+        transfer(move, bytes);
+        return move;
+    }
+
+    /**
+     * @param movedBytes what it has really moved; 0 if it failed
+     */
+    void onEnded(Move move, long movedBytes) {
+        busy.remove(move.from);
+        busy.remove(move.to);
+        transfer(move, movedBytes - move.bytes);
+    }
+
+    private void transfer(Move move, long bytes) {
+        for (Disk disk : disks) {
+            disk.usedBytes += disk.id.equals(move.to) ? bytes : 0;
+            disk.usedBytes -= disk.id.equals(move.from) ? bytes : 0;
+        }
+    }
+
+    /** The draining devices with replicas left. Once the plan has ended, those fit nowhere. */
+    List<DeviceId> undrained() {
+        return disks.stream()
+                .filter(disk -> disk.isDraining && !disk.replicas.isEmpty())
+                .map(disk -> disk.id)
+                .toList();
+    }
+
+    private double meanFill() {
+        long used = active.stream().mapToLong(disk -> disk.usedBytes).sum();
+        long usable = active.stream().mapToLong(disk -> disk.usableBytes).sum();
+        return (double) used / Math.max(1, usable);
+    }
+
+    /** Narrows as the devices fill up, so that little is left when the first is full. */
+    private double tolerance() {
+        double fullest = active.stream().mapToDouble(Disk::fill).max().orElse(0);
+        return Math.max(GAP_MIN, Math.min(TOLERANCE * fullest, (1 - fullest) / 2));
+    }
+}

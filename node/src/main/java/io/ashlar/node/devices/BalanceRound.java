@@ -1,0 +1,179 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.node.devices.BalancePlan.Disk;
+import io.ashlar.node.devices.BalancePlan.Move;
+import io.ashlar.replication.MoveOutcome;
+import io.ashlar.replication.ReplicationNode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Measures the devices once, and executes the resulting {@link BalancePlan}. Devices free space
+ * with a delay, so they are not measured again until the round has ended. Blocks its thread.
+ */
+final class BalanceRound {
+    private static final Logger LOG = LoggerFactory.getLogger(BalanceRound.class);
+
+    /** No move starts later than this, since hosts keep changing the fill. */
+    private static final long DURATION_NANOS_MAX = Duration.ofHours(1).toNanos();
+
+    /** Writes may hide the freed space, so the wait for it is bounded. */
+    private static final long FREEING_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+    private record Ended(Move move, MoveOutcome outcome) {}
+
+    private final BalancePlan plan;
+    private final Map<DeviceId, ChunkDevice> devices;
+    private final ReplicationNode groups;
+    private final Clock clock;
+    private final Map<PgId, Long> knownSizes;
+    private final Map<DeviceId, Double> compression = new HashMap<>();
+    private final Set<Move> running = new HashSet<>();
+    private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
+
+    /** For each source, a usage that shows that its last move's space has been freed. */
+    private final Map<DeviceId, Long> freedBelow = new HashMap<>();
+
+    private int moved;
+    private long movedBytes;
+    private boolean isComplete = true;
+
+    /**
+     * @param knownSizes of replicas that have moved recently, updated by this round. They keep an
+     *     underestimated replica from moving back and forth
+     */
+    BalanceRound(
+            BalancePlan plan,
+            Map<DeviceId, ChunkDevice> devices,
+            ReplicationNode groups,
+            Clock clock,
+            Map<PgId, Long> knownSizes) {
+        this.plan = plan;
+        this.devices = devices;
+        this.groups = groups;
+        this.clock = clock;
+        this.knownSizes = knownSizes;
+    }
+
+    /**
+     * @param replicas the in-sync replicas on each device
+     * @param isCurrent false once devices or drains have changed, which ends the round
+     */
+    void run(Map<DeviceId, List<PgId>> replicas, BooleanSupplier isCurrent)
+            throws InterruptedException {
+        for (Disk source : plan.sources()) {
+            measure(source, replicas.getOrDefault(source.id, List.of()));
+        }
+        long began = clock.nanos();
+        do {
+            if (!isCurrent.getAsBoolean()) {
+                isComplete = false;
+                running.forEach(move -> groups.cancelMove(move.pg(), "the devices have changed"));
+            } else if (clock.nanos() - began > DURATION_NANOS_MAX) {
+                isComplete = false;
+            } else {
+                for (Optional<Move> next = plan.next(); next.isPresent(); next = plan.next()) {
+                    start(next.get());
+                }
+            }
+        } while (awaitProgress());
+        if (moved > 0) {
+            LOG.info("moved {} replicas ({}) between devices", moved, ByteSize.format(movedBytes));
+            awaitFreedSpace();
+        }
+    }
+
+    private void measure(Disk source, List<PgId> replicas) throws InterruptedException {
+        try {
+            ReplicaSizes sizes = ReplicaSizes.measure(device(source.id), replicas);
+            compression.put(source.id, sizes.compression());
+            sizes.bytes()
+                    .forEach((pg, bytes) ->
+                            source.replicas.put(
+                                    pg, Math.max(bytes, knownSizes.getOrDefault(pg, 0L))));
+        } catch (TimeoutException _) {
+            isComplete = false;
+            LOG.warn("device {} does not answer, so no replicas are moved off it", source.id);
+        }
+    }
+
+    private void start(Move move) {
+        running.add(move);
+        groups.moveReplica(
+                move.pg(), move.to(), outcome -> ended.add(new Ended(move, outcome)));
+    }
+
+    /** Waits up to a second for a move to end. Returns false if none is running. */
+    private boolean awaitProgress() throws InterruptedException {
+        if (running.isEmpty()) {
+            return false;
+        }
+        Ended next = ended.poll(1, TimeUnit.SECONDS);
+        if (next != null) {
+            LOG.debug("{}: {}", next.move, next.outcome);
+            running.remove(next.move);
+            if (next.outcome instanceof MoveOutcome.Moved(long bytes)) {
+                onMoved(
+                        next.move,
+                        (long) (bytes * compression.getOrDefault(next.move.from(), 1.0)));
+            } else {
+                isComplete = false;
+                plan.onEnded(next.move, 0);
+            }
+        }
+        return true;
+    }
+
+    private void onMoved(Move move, long bytes) {
+        moved++;
+        movedBytes += bytes;
+        knownSizes.put(move.pg(), bytes);
+        freedBelow.put(move.from(), device(move.from()).space().usedBytes() - bytes / 2);
+        plan.onEnded(move, bytes);
+    }
+
+    private void awaitFreedSpace() throws InterruptedException {
+        long began = clock.nanos();
+        while (groups.isDeletingReplicas() && clock.nanos() - began < DURATION_NANOS_MAX) {
+            Thread.sleep(Duration.ofSeconds(1));
+        }
+        began = clock.nanos();
+        do {
+            Thread.sleep(Duration.ofSeconds(2)); // devices measure their space once a second
+            freedBelow
+                    .entrySet()
+                    .removeIf(e -> device(e.getKey()).space().usedBytes() <= e.getValue());
+        } while (!freedBelow.isEmpty() && clock.nanos() - began < FREEING_NANOS_MAX);
+    }
+
+    private ChunkDevice device(DeviceId id) {
+        return Objects.requireNonNull(devices.get(id));
+    }
+
+    boolean hasMoved() {
+        return moved > 0;
+    }
+
+    /** Whether every move that the plan had was made. */
+    boolean isComplete() {
+        return isComplete;
+    }
+}

@@ -1,0 +1,179 @@
+package io.ashlar.node.devices;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.Space;
+import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.node.devices.BalancePlan.Disk;
+import io.ashlar.replication.ReplicationNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's devices equally full, and empties those that are draining. It runs a {@link
+ * BalanceRound} on its own thread whenever that may achieve something. It keeps no durable state:
+ * the control state says where each replica is.
+ */
+public final class DeviceBalancer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceBalancer.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** The pause after a round in which all moves failed. */
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+
+    private static final long KNOWN_SIZES_NANOS = Duration.ofHours(6).toNanos();
+
+    /** From this fill on, balancing no longer waits for replicas that arrive or leave. */
+    private static final double URGENT_FILL = 0.85;
+
+    /** The resolution of {@link Inputs#fills}. */
+    private static final int FILL_STEPS = 400;
+
+    /** What a plan depends on. Listing chunks is costly, so a futile round is not repeated. */
+    private record Inputs(
+            List<DeviceId> sources, List<Long> fills, Map<DeviceId, List<PgId>> replicas) {}
+
+    private final ProcessId self;
+    private final Supplier<ControlState> view;
+    private final ReplicationNode groups;
+    private final Clock clock;
+    private final Thread thread;
+    private final Map<PgId, Long> knownSizes = new HashMap<>();
+    private long knownSinceNanos;
+    private Inputs futile = new Inputs(List.of(), List.of(), Map.of());
+    private volatile List<DeviceId> blockedDrains = List.of();
+
+    public DeviceBalancer(
+            ProcessId self,
+            Supplier<ControlState> view,
+            ReplicationNode groups,
+            Clock clock) {
+        this.self = self;
+        this.view = view;
+        this.groups = groups;
+        this.clock = clock;
+        this.knownSinceNanos = clock.nanos();
+        this.thread = Thread.ofVirtual().name("device-balancer").unstarted(this::run);
+    }
+
+    public DeviceBalancer start() {
+        thread.start();
+        return this;
+    }
+
+    /** The draining devices whose replicas do not fit on the other devices. Thread-safe. */
+    public List<DeviceId> blockedDrains() {
+        return blockedDrains;
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(INTERVAL);
+                try {
+                    balance(view.get());
+                } catch (RuntimeException e) {
+                    LOG.error("balancing the devices has failed, and will be retried", e);
+                    Thread.sleep(RETRY_DELAY);
+                }
+            }
+        } catch (InterruptedException _) {
+            // closed
+        }
+    }
+
+    private void balance(ControlState state) throws InterruptedException {
+        NodeRecord node = state.nodes().get(self.node());
+        if (node == null
+                || !node.process().equals(self)
+                || state.versions().active() < 2
+                || state.recovery().isOpen()) {
+            return;
+        }
+        Map<DeviceId, ChunkDevice> devices = new LinkedHashMap<>();
+        groups.devices().forEach(device -> devices.put(device.id(), device));
+        devices.keySet().retainAll(node.devices());
+        List<Disk> disks = devices.values().stream().map(device -> disk(device, node)).toList();
+        BalancePlan plan = new BalancePlan(disks, mayEvenOut(state, disks));
+        List<DeviceId> sources = plan.sources().stream().map(disk -> disk.id).toList();
+        if (sources.isEmpty()) {
+            blockedDrains = List.of();
+            return;
+        }
+        List<Long> fills = disks.stream().map(disk -> (long) (disk.fill() * FILL_STEPS)).toList();
+        Inputs inputs = new Inputs(sources, fills, replicas(state));
+        if (inputs.equals(futile)) {
+            return;
+        }
+        if (clock.nanos() - knownSinceNanos > KNOWN_SIZES_NANOS) {
+            knownSizes.clear();
+            knownSinceNanos = clock.nanos();
+        }
+        BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
+        round.run(inputs.replicas, () -> hasSameDevices(node));
+        blockedDrains = round.isComplete() ? plan.undrained() : List.of();
+        futile =
+                round.isComplete() && !round.hasMoved()
+                        ? inputs
+                        : new Inputs(List.of(), List.of(), Map.of());
+        if (!round.isComplete() && !round.hasMoved()) {
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    private static Disk disk(ChunkDevice device, NodeRecord node) {
+        Space space = device.space();
+        return new Disk(
+                device.id(),
+                space.usedBytes() + space.availableBytes(),
+                space.usedBytes(),
+                node.isDraining(device.id()));
+    }
+
+    /** Replicas that arrive or leave change the fill, and a rebuild is the more urgent work. */
+    private boolean mayEvenOut(ControlState state, List<Disk> disks) {
+        return state.settings().rebalances()
+                && (disks.stream().anyMatch(disk -> disk.fill() > URGENT_FILL)
+                        || state.placementGroups().values().stream().allMatch(this::isSettled));
+    }
+
+    private boolean isSettled(PgConfig group) {
+        return group.targets().contains(self.node()) == group.isMember(self);
+    }
+
+    private Map<DeviceId, List<PgId>> replicas(ControlState state) {
+        Map<DeviceId, List<PgId>> replicas = new HashMap<>();
+        for (PgConfig group : state.placementGroups().values()) {
+            Member member = group.members().get(self.node());
+            if (member != null && group.isMember(self)) {
+                replicas.computeIfAbsent(member.device(), _ -> new ArrayList<>()).add(group.id());
+            }
+        }
+        return replicas;
+    }
+
+    private boolean hasSameDevices(NodeRecord before) {
+        NodeRecord now = view.get().nodes().get(self.node());
+        return now != null
+                && now.devices().equals(before.devices())
+                && now.settings().drainingDevices().equals(before.settings().drainingDevices());
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

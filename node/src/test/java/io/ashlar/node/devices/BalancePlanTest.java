@@ -1,0 +1,133 @@
+package io.ashlar.node.devices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.node.devices.BalancePlan.Disk;
+import io.ashlar.node.devices.BalancePlan.Move;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Plans even out the fill with few moves, end, and never fill a device up. */
+class BalancePlanTest {
+    private static final long GIB = 1L << 30;
+
+    private final List<Disk> disks = new ArrayList<>();
+    private int groups;
+
+    private Disk add(long usableGib, boolean isDraining, int replicas, long replicaGib) {
+        DeviceId id = new DeviceId(new UUID(0, disks.size()));
+        Disk disk = new Disk(id, usableGib * GIB, replicas * replicaGib * GIB, isDraining);
+        for (int i = 0; i < replicas; i++) {
+            disk.replicas.put(new PgId(1, groups++), replicaGib * GIB);
+        }
+        disks.add(disk);
+        return disk;
+    }
+
+    /** Runs rounds until one has no move, and returns the bytes moved. */
+    private long balance() {
+        long total = 0;
+        for (int round = 0; round < 10; round++) {
+            List<Move> moves = round(new BalancePlan(disks, true));
+            if (moves.isEmpty()) {
+                return total;
+            }
+            for (Move move : moves) {
+                total += move.bytes();
+                disks.get((int) move.to().value().getLeastSignificantBits())
+                        .replicas
+                        .put(move.pg(), move.bytes());
+            }
+        }
+        throw new AssertionError("the moves do not end");
+    }
+
+    private static List<Move> round(BalancePlan plan) {
+        List<Move> all = new ArrayList<>();
+        ArrayDeque<Move> running = new ArrayDeque<>();
+        while (true) {
+            for (Optional<Move> next = plan.next(); next.isPresent(); next = plan.next()) {
+                running.add(next.get());
+            }
+            Move ended = running.poll();
+            if (ended == null) {
+                return all;
+            }
+            plan.onEnded(ended, ended.bytes());
+            all.add(ended);
+        }
+    }
+
+    private void assertEven() {
+        DoubleSummaryStatistics fills =
+                disks.stream()
+                        .filter(d -> !d.isDraining)
+                        .mapToDouble(Disk::fill)
+                        .summaryStatistics();
+        assertThat(fills.getMin()).isGreaterThan(0.9 * fills.getMax());
+    }
+
+    @Test
+    void anAddedDiskRelievesEveryFullOneWithTheLeastTraffic() {
+        for (int i = 0; i < 11; i++) {
+            add(16_000, false, 100, 160);
+        }
+        Disk added = add(16_000, false, 0, 0);
+        assertThat(balance()).isEqualTo(added.usedBytes);
+        assertEven();
+        assertThat(disks).allMatch(disk -> disk.fill() < 0.95);
+    }
+
+    @Test
+    void mixedDisksEndEquallyFull() {
+        for (long seed = 0; seed < 200; seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            disks.clear();
+            for (int i = 2 + random.nextInt(11); i > 0; i--) {
+                int size = 4_000 << random.nextInt(3);
+                add(
+                        size,
+                        false,
+                        size / 20 * random.nextInt(20, 100) / 100,
+                        10 + random.nextInt(10));
+            }
+            balance();
+            assertEven();
+        }
+    }
+
+    @Test
+    void aReplicaThatIsLargerThanTheDifferenceStays() {
+        add(1_000, false, 2, 300);
+        add(1_000, false, 1, 300);
+        assertThat(balance()).isZero();
+    }
+
+    @Test
+    void aDrainMovesEmptyReplicasTooAndIgnoresTheRebalanceSetting() {
+        Disk draining = add(1_000, true, 50, 10);
+        draining.replicas.put(new PgId(2, 0), 0L);
+        add(1_000, false, 50, 10);
+        add(2_000, false, 100, 10);
+        assertThat(round(new BalancePlan(disks, false))).hasSize(51);
+        assertEven();
+    }
+
+    @Test
+    void aDrainStopsBeforeAnotherDiskIsFull() {
+        Disk draining = add(1_000, true, 50, 10);
+        Disk other = add(1_000, false, 80, 10);
+        BalancePlan plan = new BalancePlan(disks, true);
+        round(plan);
+        assertThat(other.fill()).isBetween(0.93, 0.96);
+        assertThat(plan.undrained()).containsExactly(draining.id);
+    }
+}

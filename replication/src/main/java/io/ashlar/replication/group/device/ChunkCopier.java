@@ -1,0 +1,248 @@
+package io.ashlar.replication.group.device;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.chunkstore.ReadResult;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Copies a group's chunks to the initially empty target of a {@link Mirror}, at the rate of the
+ * process's copy budget. It locks nothing: a block that is written while it is being read is
+ * skipped, because the mirror has sent the target newer contents. Confined to the group's shard.
+ */
+final class ChunkCopier {
+    private static final int CHUNKS_PER_PAGE = 256;
+
+    /** Enough for one fsync of the target to cover several pieces. */
+    private static final int PIECES_IN_FLIGHT_MAX = 16;
+
+    /** A range in flight, and the blocks of it that mirrored writes have changed. */
+    private static final class Piece {
+        final BlockRange range;
+        final long beganNanos;
+        final BitSet overwritten = new BitSet();
+
+        Piece(BlockRange range, long beganNanos) {
+            this.beganNanos = beganNanos;
+            this.range = range;
+        }
+
+        int bytes() {
+            return range.count() * Sizes.BLOCK_BYTES;
+        }
+
+        void onWrite(List<StoreOp> ops) {
+            for (StoreOp op : ops) {
+                if (op instanceof StoreOp.Append append
+                        && append.entry().kind() != LogEntry.Kind.FORCE
+                        && append.entry().range().overlaps(range)) {
+                    BlockRange written = append.entry().range();
+                    overwritten.set(written.first(), written.end());
+                }
+            }
+        }
+    }
+
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final ChunkDevice source;
+    private final Mirror mirror;
+    private final Runnable onCopied;
+    private final ArrayDeque<ChunkId> chunks = new ArrayDeque<>();
+    private final ArrayDeque<BlockRange> ranges = new ArrayDeque<>();
+    private final List<Piece> inFlight = new ArrayList<>();
+    private Optional<ChunkId> listedThrough = Optional.empty();
+    private boolean isListing;
+    private boolean isListed;
+    private boolean isRunning;
+    private boolean isStopped;
+    private long copiedBytes;
+
+    /**
+     * @param onCopied called once all chunks are durable on the target
+     */
+    ChunkCopier(
+            GroupContext group,
+            GroupEnvironment environment,
+            ChunkDevice source,
+            Mirror mirror,
+            Runnable onCopied) {
+        this.group = group;
+        this.environment = environment;
+        this.source = source;
+        this.mirror = mirror;
+        this.onCopied = onCopied;
+    }
+
+    /** Call once all writes that preceded the mirror have completed. */
+    void start() {
+        isRunning = !isStopped;
+        proceed();
+    }
+
+    void stop() {
+        isStopped = true;
+        isRunning = false;
+        inFlight.forEach(piece -> environment.copies().end(environment.self(), piece.bytes()));
+        inFlight.clear();
+    }
+
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    /** Whether a piece has been in flight for longer than this. */
+    boolean isStalled(long nowNanos, long limitNanos) {
+        return !inFlight.isEmpty() && nowNanos - inFlight.getFirst().beganNanos > limitNanos;
+    }
+
+    /** Notes a mirrored write. A member's blocks change only by log entries. */
+    void onWrite(List<StoreOp> ops) {
+        inFlight.forEach(piece -> piece.onWrite(ops));
+    }
+
+    /** Starts as many pieces as the budget allows. Must be called on each tick. */
+    void proceed() {
+        while (isRunning && inFlight.size() < PIECES_IN_FLIGHT_MAX && hasNextRange()) {
+            long now = environment.clock().nanos();
+            Piece piece = new Piece(ranges.getFirst(), now);
+            if (!environment
+                    .copies()
+                    .begin(environment.self(), Long.MAX_VALUE, piece.bytes(), false, now)) {
+                return;
+            }
+            ranges.removeFirst();
+            inFlight.add(piece);
+            mirror.forEachIncomplete(piece::onWrite);
+            source.read(group.id(), piece.range, group.shard(), result -> onRead(piece, result));
+        }
+        if (isRunning && isListed && inFlight.isEmpty()) {
+            stop();
+            onCopied.run();
+        }
+    }
+
+    private boolean hasNextRange() {
+        if (ranges.isEmpty() && !chunks.isEmpty()) {
+            divide(chunks.removeFirst());
+        }
+        if (ranges.isEmpty() && !isListed && !isListing) {
+            isListing = true;
+            source.chunks(group.id(), listedThrough, CHUNKS_PER_PAGE, group.shard(), this::onPage);
+        }
+        return !ranges.isEmpty();
+    }
+
+    private void onPage(List<ChunkId> page) {
+        isListing = false;
+        isListed = page.size() < CHUNKS_PER_PAGE;
+        chunks.addAll(page);
+        listedThrough = page.isEmpty() ? listedThrough : Optional.of(page.getLast());
+        proceed();
+    }
+
+    /** The chunk size of an unknown volume is assumed to be the maximum. */
+    private void divide(ChunkId chunk) {
+        VolumeRecord volume = group.view().volumes().get(chunk.volume());
+        int end =
+                (volume == null ? Sizes.CHUNK_BYTES_MAX : volume.chunkBytes()) / Sizes.BLOCK_BYTES;
+        int pieceBytes =
+                volume == null ? Sizes.PAYLOAD_BYTES_MAX : environment.settings().copyBytes();
+        int step = pieceBytes / Sizes.BLOCK_BYTES;
+        for (int first = 0; first < end; first += step) {
+            ranges.addLast(new BlockRange(chunk, first, Math.min(step, end - first)));
+        }
+    }
+
+    private void onRead(Piece piece, ReadResult result) {
+        if (!isRunning) {
+            return;
+        }
+        if (!environment.rules().has(Rule.MOVE_SKIPS_WRITTEN)) {
+            piece.overwritten.clear();
+        }
+        switch (result) {
+            case ReadResult.Ok(Blocks blocks) -> store(piece, copiesOf(piece, blocks));
+            case ReadResult.Corrupt damage -> store(piece, splitAt(piece, damage));
+            case ReadResult.Failed _ -> stop(); // the group leaves the device, and ends the move
+        }
+    }
+
+    /** Returns a copy of each run of blocks that is not overwritten and has any contents. */
+    private List<StoreOp> copiesOf(Piece piece, Blocks blocks) {
+        BlockRange range = piece.range;
+        piece.overwritten.set(range.end());
+        List<StoreOp> copies = new ArrayList<>();
+        int bytes = 0;
+        for (int first = piece.overwritten.nextClearBit(range.first()); first < range.end(); ) {
+            int end = piece.overwritten.nextSetBit(first);
+            Blocks run = blocks.part(first - range.first(), end - first);
+            if (hasContents(range.chunk(), run)) {
+                BlockRange part = new BlockRange(range.chunk(), first, end - first);
+                copies.add(new StoreOp.Copy(group.id(), part, run));
+                bytes += run.bytesSet();
+            }
+            first = piece.overwritten.nextClearBit(end);
+        }
+        copiedBytes += bytes;
+        environment.counters().movedBytes.add(bytes);
+        environment.copies().refund(piece.bytes() - bytes);
+        return copies;
+    }
+
+    /** Zeros in an upper layer are contents, since they hide the layers below. */
+    private static boolean hasContents(ChunkId chunk, Blocks blocks) {
+        for (int block = 0; block < blocks.count(); block++) {
+            if (!blocks.isAbsent(block) && !(chunk.isOfFirstLayer() && blocks.isZero(block))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Requeues a corrupt range block by block. A corrupt block is marked as lost on the target,
+     * where the next read or scrub repairs it from another member.
+     */
+    private List<StoreOp> splitAt(Piece piece, ReadResult.Corrupt damage) {
+        BlockRange range = piece.range;
+        if (range.count() > 1) {
+            for (int block = range.end() - 1; block >= range.first(); block--) {
+                ranges.addFirst(new BlockRange(range.chunk(), block, 1));
+            }
+            return List.of();
+        }
+        group.recordCorruption(source.id(), damage);
+        return piece.overwritten.get(range.first())
+                ? List.of()
+                : List.of(new StoreOp.Lose(group.id(), range));
+    }
+
+    private void store(Piece piece, List<StoreOp> ops) {
+        if (ops.isEmpty()) {
+            onStored(piece);
+        } else {
+            mirror.writeToTarget(ops, () -> onStored(piece));
+        }
+    }
+
+    private void onStored(Piece piece) {
+        if (inFlight.remove(piece)) {
+            environment.copies().end(environment.self(), piece.bytes());
+            proceed();
+        }
+    }
+}

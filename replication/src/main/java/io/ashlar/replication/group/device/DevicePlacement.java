@@ -1,0 +1,159 @@
+package io.ashlar.replication.group.device;
+
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.common.Striping;
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.NodeRecord;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which of a node's devices may have data of each group, and chooses the device for a
+ * replica. Thread-safe; queries take no lock.
+ */
+public final class DevicePlacement {
+    /** The groups that may leave a full device at a time. The space they free serves the rest. */
+    private static final int LEAVING_MAX = 4;
+
+    /** Prepares devices for groups. */
+    public interface Opener {
+        /** Returns false if the device cannot take the group now. Does not block. */
+        boolean open(PgId pg, ChunkDevice device, Striping striping);
+    }
+
+    private final NodeId self;
+    private final Opener opener;
+    private final List<ChunkDevice> devices = new CopyOnWriteArrayList<>();
+
+    /** Never maps to an empty list. The lists are immutable. */
+    private final Map<PgId, List<ChunkDevice>> holders = new ConcurrentHashMap<>();
+
+    private final Map<ChunkDevice, Integer> groupCounts = new HashMap<>();
+
+    public DevicePlacement(NodeId self, Opener opener) {
+        this.opener = opener;
+        this.self = self;
+    }
+
+    /** Adds a device with the groups that it has data of. Blocking. */
+    public void add(ChunkDevice device) {
+        device.groups().forEach(pg -> noteStored(pg, device));
+        devices.add(device);
+    }
+
+    /** The groups of which any device may have data. */
+    public Set<PgId> groups() {
+        return Collections.unmodifiableSet(holders.keySet());
+    }
+
+    /** The devices that may have data of a group, including failed ones. */
+    public List<ChunkDevice> holders(PgId pg) {
+        return holders.getOrDefault(pg, List.of());
+    }
+
+    /** Records that a group may write to a device. Must precede the first write. */
+    public synchronized void noteStored(PgId pg, ChunkDevice device) {
+        List<ChunkDevice> all = new ArrayList<>(holders(pg));
+        if (!all.contains(device)) {
+            all.add(device);
+            holders.put(pg, List.copyOf(all));
+            groupCounts.merge(device, 1, Integer::sum);
+        }
+    }
+
+    /** Prepares a device for an open group, and records it. Returns false if that is not possible now. */
+    boolean prepare(PgId pg, ChunkDevice device, ControlState view) {
+        Pool pool = view.pools().get(pg.pool());
+        boolean isOpen = pool != null && opener.open(pg, device, pool.striping());
+        if (isOpen) {
+            noteStored(pg, device);
+        }
+        return isOpen;
+    }
+
+    /** Records that a group's deletion from a device is durable. */
+    public synchronized void noteDropped(PgId pg, ChunkDevice device) {
+        List<ChunkDevice> all = new ArrayList<>(holders(pg));
+        if (all.remove(device)) {
+            holders.compute(pg, (_, _) -> all.isEmpty() ? null : List.copyOf(all));
+            groupCounts.merge(device, -1, Integer::sum);
+        }
+    }
+
+    /** Forgets a group of a deleted pool. */
+    public void forget(PgId pg) {
+        holders(pg).forEach(device -> noteDropped(pg, device));
+    }
+
+    /**
+     * Chooses a working device for a group. It prefers the device in the
+     * configuration, then one that has data of the group, then the least loaded one.
+     *
+     * @param member this node's membership, if any
+     */
+    public synchronized Optional<ChunkDevice> choose(
+            PgId pg, @Nullable Member member, ControlState state) {
+        List<ChunkDevice> working =
+                devices.stream().filter(device -> device.failure().isEmpty()).toList();
+return working.stream()
+                        .filter(device -> member != null && member.device().equals(device.id()))
+                        .findFirst()
+                        .or(() -> working.stream().filter(holders(pg)::contains).findFirst())
+                        .or(() -> leastLoaded(working, state.nodes().get(self)));
+    }
+
+    /** Chooses a writable device for a group whose device is full. */
+    synchronized Optional<ChunkDevice> chooseInsteadOf(
+            PgId pg, ChunkDevice full, ControlState state) {
+        List<ChunkDevice> writable =
+                devices.stream()
+                        .filter(device -> device.failure().isEmpty() && device.space().writable())
+                        .toList();
+        Optional<ChunkDevice> chosen = writable.stream().filter(holders(pg)::contains).findFirst();
+        if (chosen.isEmpty() && !writable.isEmpty() && leaving(full, writable) < LEAVING_MAX) {
+            chosen = leastLoaded(writable, state.nodes().get(self));
+        }
+        return chosen;
+    }
+
+    private long leaving(ChunkDevice full, List<ChunkDevice> writable) {
+        return holders.values().stream()
+                .filter(all -> all.contains(full) && !Collections.disjoint(all, writable))
+                .count();
+    }
+
+    /**
+     * Compares groups per byte instead of fill, because replicas that are still catching up have
+     * not taken their space yet. That also spreads a rebuild over all devices.
+     */
+    private Optional<ChunkDevice> leastLoaded(
+            List<ChunkDevice> working, @Nullable NodeRecord node) {
+        record Load(ChunkDevice device, boolean isDraining, boolean isFull, double groupsPerByte) {}
+        return working.stream()
+                .map(device ->
+                        new Load(
+                                device,
+                                node != null && node.isDraining(device.id()),
+                                !device.space().writable(),
+                                (groupCounts.getOrDefault(device, 0) + 1.0)
+                                        / Math.max(1, device.space().sizeBytes())))
+                .min(
+                        Comparator.comparing(Load::isFull)
+                                .thenComparing(Load::isDraining)
+                                .thenComparingDouble(Load::groupsPerByte))
+                .map(Load::device);
+    }
+}

@@ -1,0 +1,207 @@
+package io.ashlar.replication.group.device;
+
+import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.chunkstore.StoreOp;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.replication.MoveOutcome;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.LearnState;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a member's replica to another device of its node, while it stays a member
+ * (docs/protocol.md, "Moves between devices"). Confined to the group's shard.
+ *
+ * <pre>
+ *   COPYING ──target complete──▶ PROPOSED ──newer configuration──▶ ENDED, on the device that it names
+ *      └──────────cancelled or failed─────────────────────────────▶ ENDED, on the source
+ * </pre>
+ *
+ * A proposal cannot be withdrawn. To cancel it, the source is proposed at the same epoch, and at
+ * most one of the two applies.
+ */
+final class ReplicaMove implements Mirror.Listener {
+    /** Half of the time after which the group would remove this member for a hung device. */
+    private static final long DELAY_NANOS_MAX = 5_000_000_000L;
+
+    private static final long COPY_NANOS_MAX = 60_000_000_000L;
+
+    private enum State {
+        COPYING,
+        PROPOSED,
+        ENDED
+    }
+
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final ReplicaDevice device;
+    private final ChunkDevice target;
+    private final Consumer<MoveOutcome> done;
+    private final Mirror mirror;
+    private final ChunkCopier copier;
+    private State state = State.COPYING;
+
+    /** Why the move is being cancelled, or null. */
+    private @Nullable String problem;
+
+    private long epoch;
+    private long submittedNanos;
+    private long delayedWrite = -1;
+    private long delayedNanos;
+
+    /**
+     * @param epoch of the current configuration, of which this process is a member
+     */
+    ReplicaMove(
+            GroupContext group,
+            GroupEnvironment environment,
+            ReplicaDevice device,
+            ChunkDevice target,
+            long epoch,
+            Consumer<MoveOutcome> done) {
+        this.group = group;
+        this.environment = environment;
+        this.device = device;
+        this.target = target;
+        this.epoch = epoch;
+        this.done = done;
+        this.mirror = device.mirrorTo(target, environment.rules().has(Rule.MOVE_MIRRORED), this);
+        this.copier = new ChunkCopier(group, environment, device, mirror, this::onCopied);
+    }
+
+    /** Until the copy is complete, the target is marked like a learner that may lack any block. */
+    void start(Replica replica) {
+        LearnState incomplete =
+                environment.rules().has(Rule.MOVE_MARKED)
+                        ? new LearnState(0, true, List.of())
+                        : null;
+        mirror.writeToTarget(
+                List.of(
+                        new StoreOp.PutState(group.id(), LearnState.encode(incomplete)),
+                        new StoreOp.ReplaceLog(group.id(), replica.log())),
+                () -> {});
+        // Completes after all earlier writes, which were not mirrored.
+        mirror.write(
+                List.of(new StoreOp.Committed(group.id(), replica.committed())),
+                false,
+                _ -> copier.start());
+    }
+
+    @Override
+    public void onWrite(List<StoreOp> ops) {
+        copier.onWrite(ops);
+    }
+
+    @Override
+    public void onRefused(ChunkDevice refusing) {
+        cancel("device " + refusing.id() + " is full or has failed");
+    }
+
+    private void onCopied() {
+        mirror.writeToTarget(
+                List.of(new StoreOp.PutState(group.id(), LearnState.encode(null))),
+                () -> {
+                    if (state == State.COPYING) {
+                        state = State.PROPOSED;
+                        submit();
+                    }
+                });
+    }
+
+    /** The outcome is ignored: only a newer configuration shows that no submission can apply. */
+    private void submit() {
+        submittedNanos = environment.clock().nanos();
+        environment
+                .metadata()
+                .submit(
+                        new Command.MoveReplica(
+                                group.id(),
+                                epoch,
+                                environment.self(),
+                                problem == null ? target.id() : device.id()),
+                        group.shard(),
+                        _ -> {});
+    }
+
+    /** Call for each configuration with a higher epoch, before the group acts on it. */
+    void onConfig(PgConfig next) {
+        epoch = next.epoch();
+        settle(next);
+        if (state == State.PROPOSED) {
+            submit();
+        }
+    }
+
+    /** Ends the move if a newer configuration has decided it. */
+    void settle(PgConfig next) {
+        Member self = next.members().get(environment.self().node());
+        if (self == null || !next.isMember(environment.self())) {
+            end("this node has left the group");
+        } else if (state == State.PROPOSED && self.device().equals(target.id())) {
+            device.switchTo(target);
+            end(null);
+        } else if (problem != null) {
+            end(problem);
+        }
+    }
+
+    void onTick(long nowNanos) {
+        long delayed = mirror.delayedWrite();
+        if (delayed < 0 || delayed != delayedWrite) {
+            delayedWrite = delayed;
+            delayedNanos = nowNanos;
+        }
+        if (target.failure().isPresent() || device.failure().isPresent()) {
+            cancel("a device has failed");
+        } else if (nowNanos - delayedNanos > DELAY_NANOS_MAX) {
+            cancel("device " + target.id() + " delays writes");
+        } else if (copier.isStalled(nowNanos, COPY_NANOS_MAX)) {
+            cancel("a device hangs");
+        }
+        if (state == State.PROPOSED
+                && nowNanos - submittedNanos > 2 * environment.settings().resendNanos()) {
+            submit();
+        }
+        copier.proceed();
+    }
+
+    /** Ends the move as soon as that is safe. It may still succeed. */
+    void cancel(String reason) {
+        if (state == State.COPYING) {
+            end(reason);
+        } else if (state == State.PROPOSED && problem == null) {
+            problem = reason;
+            submit();
+        }
+    }
+
+    /**
+     * Ends the move at once. The configuration must be unable to name another device than the
+     * current one.
+     *
+     * @param reason null for success
+     */
+    void end(@Nullable String reason) {
+        if (state != State.ENDED) {
+            state = State.ENDED;
+            copier.stop();
+            mirror.end(reason == null);
+            environment.counters().moved.add(reason == null ? 1 : 0);
+            done.accept(
+                    reason == null
+                            ? new MoveOutcome.Moved(copier.copiedBytes())
+                            : new MoveOutcome.NotMoved(reason));
+        }
+    }
+
+    boolean hasEnded() {
+        return state == State.ENDED;
+    }
+}
