@@ -104,7 +104,8 @@ public final class ClusterSchemas {
     public record KeysRotated(String key, int volumes, int hosts) {}
 
     /**
-     * Scrub progress and findings for the groups of which a node is primary, since it started.
+     * Scrub progress and findings for the groups of which a node is primary. The counts are since
+     * it started.
      *
      * @param groups of which it is primary
      * @param running groups being scrubbed
@@ -140,7 +141,7 @@ public final class ClusterSchemas {
             @Nullable SortedMap<String, Scrubbed> scrubbed) {}
 
     /**
-     * When a group's current primary last scrubbed it.
+     * When a group was last scrubbed.
      *
      * @param lightSeconds since a pass ended, light or deep; absent if none has
      * @param deepSeconds since a deep pass ended; absent if none has

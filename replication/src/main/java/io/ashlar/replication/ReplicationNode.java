@@ -58,6 +58,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,6 +273,15 @@ placement.add(device);
         TreeMap<PgId, ScrubStatus> statuses = new TreeMap<>();
         slots.forEach((pg, slot) -> slot.scrub.ifPresent(status -> statuses.put(pg, status)));
         return List.copyOf(statuses.values());
+    }
+
+    /**
+     * Sets where a new primary finds a group's earlier scrubs. Call it before {@link #start}.
+     *
+     * @param source must not block
+     */
+    public void useScrubHistory(Function<PgId, Optional<ScrubHistory>> source) {
+        environment.scrub().useHistory(source);
     }
 
     /** The catch-up traffic of this process, and its rate limit. */

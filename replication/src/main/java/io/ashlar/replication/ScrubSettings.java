@@ -10,11 +10,11 @@ import io.ashlar.common.Check;
  *     a different sample of it each time
  * @param deepNanos the interval of deep scrubs, which compare every block
  * @param retryNanos the delay after an incomplete pass
- * @param bytesPerSecond the rate of scheduled scrubs, per process
- * @param bytesPerSecondMax the rate of scrubs that an operator started, per process
+ * @param bytesPerSecond the lowest rate of scheduled scrubs, per device
+ * @param bytesPerSecondMax the lowest rate of scrubs that an operator started, per device
  * @param patienceNanos the timeout for a member's reply, which aborts the pass
  * @param pieceBytes the range that one step locks and compares; a multiple of 4096
- * @param passesMax the limit of concurrent passes per process
+ * @param passesMax the limit of concurrent scheduled passes per device, and that of requested ones
  */
 public record ScrubSettings(
         long lightNanos,
@@ -41,7 +41,7 @@ public record ScrubSettings(
                 passesMax);
     }
 
-    /** A light scrub daily and a deep one weekly, at 8 MiB/s; 64 MiB/s when started manually. */
+    /** A light scrub daily and a deep one weekly, at 8 MiB/s or more; 64 MiB/s on request. */
     public static final ScrubSettings DEFAULT =
             new ScrubSettings(DAY, 7 * DAY, 600 * SECOND, 8 << 20, 64 << 20, SECOND, 256 * 1024, 2);
 }

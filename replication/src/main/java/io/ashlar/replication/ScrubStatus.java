@@ -3,10 +3,10 @@ package io.ashlar.replication;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * The scrub status of a group on its primary. It is kept in memory only, so a new primary has no
- * record of its predecessor's scrubs.
+ * The scrub status of a group on its primary. The counts cover this process only.
  *
  * @param deep whether the running or queued pass is deep
  * @param chunksDone by the running pass
@@ -18,6 +18,8 @@ import java.util.List;
  * @param inconsistent blocks whose intact replicas differed, which indicates a bug
  * @param unrecoverable blocks that no member has intact, according to the last passes; at most
  *     {@link #PLACES_MAX}
+ * @param lightPasses see {@link ScrubHistory}
+ * @param deepCursor see {@link ScrubHistory}
  * @param problem why the last pass was aborted, or empty
  */
 public record ScrubStatus(
@@ -32,6 +34,8 @@ public record ScrubStatus(
         long repaired,
         long inconsistent,
         List<BlockLocation> unrecoverable,
+        int lightPasses,
+        Optional<ChunkId> deepCursor,
         String problem) {
     /** The limit of unrecoverable blocks recorded per group. */
     public static final int PLACES_MAX = 64;

@@ -42,7 +42,7 @@ public final class ScrubCommand {
             name = "status",
             description =
                     "Show scrub progress and findings, and when each node's groups were last"
-                            + " scrubbed, as far as their primaries' processes know.")
+                            + " scrubbed.")
     void status(
             @Mixin Connection connection,
             @Option(names = "--groups", description = "Also show each placement group.")

@@ -30,13 +30,16 @@ import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -93,6 +96,13 @@ public sealed interface Command {
      */
     record MoveReplica(PgId pg, long expectedEpoch, ProcessId member, DeviceId device)
             implements Version2 {}
+
+    /** Records scrub progress. Groups of which the node is no longer primary are ignored. */
+    record NoteScrubs(NodeId primary, SortedMap<PgId, ScrubMark> marks) implements Version2 {
+        public NoteScrubs {
+            marks = Collections.unmodifiableSortedMap(new TreeMap<>(marks));
+        }
+    }
 
     /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
     record DrainDevice(NodeId node, DeviceId device, boolean isDraining) implements Version2 {}

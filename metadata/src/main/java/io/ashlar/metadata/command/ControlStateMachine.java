@@ -60,6 +60,7 @@ public final class ControlStateMachine {
             case Command.DeletePool c -> PoolRules.delete(step, c);
             case Command.ReconfigureGroup c -> GroupRules.reconfigure(step, c);
             case Command.MoveReplica c -> GroupRules.moveReplica(step, c);
+            case Command.NoteScrubs c -> GroupRules.noteScrubs(step, c);
             case Command.DrainDevice c -> NodeRules.drainDevice(step, c);
             case Command.RetargetGroup c -> PoolRules.retarget(step, c);
             case Command.SealChap c -> HostRules.sealChap(step, c);

@@ -13,6 +13,7 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.ScrubMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -41,6 +42,19 @@ final class GroupRules {
                 command.expectedEpoch(),
                 command.member(),
                 group -> move(step, group, command.member(), command.device()));
+    }
+
+    static Result noteScrubs(Step step, Command.NoteScrubs command) {
+        ControlState state = step.state();
+        TreeMap<PgId, ScrubMark> marks = new TreeMap<>(state.jobs().scrubs());
+        command.marks()
+                .forEach((pg, mark) -> {
+                    PgConfig group = state.placementGroups().get(pg);
+                    if (group != null && group.primary().equals(command.primary())) {
+                        marks.put(pg, mark);
+                    }
+                });
+        return step.applied(state.withJobs(state.jobs().withScrubs(marks)));
     }
 
     /** Applies a rule if the group is at the expected epoch, and the proposer is registered. */

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.state;
 
+import io.ashlar.common.PgId;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,12 +12,24 @@ import java.util.stream.Stream;
  *
  * @param nextId the next job id
  * @param all by id
+ * @param scrubs the progress of scheduled scrubs; empty before format version 2
  */
-public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
+public record JobBoard(
+        long nextId, SortedMap<Long, JobRecord> all, SortedMap<PgId, ScrubMark> scrubs) {
     public static final JobBoard EMPTY = new JobBoard(1, new TreeMap<>());
 
     public JobBoard {
         all = Collections.unmodifiableSortedMap(new TreeMap<>(all));
+        scrubs = Collections.unmodifiableSortedMap(new TreeMap<>(scrubs));
+    }
+
+    /** Without scrub progress. */
+    public JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
+        this(nextId, all, Collections.emptySortedMap());
+    }
+
+    public JobBoard withScrubs(SortedMap<PgId, ScrubMark> marks) {
+        return new JobBoard(nextId, all, marks);
     }
 
     /** Those that run or are paused, the oldest first. */
@@ -29,9 +42,11 @@ public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
         return open().filter(job -> job.kind().excludes(kind)).findFirst();
     }
 
-    /** Counts the groups of a deleted pool as done. */
+    /** Counts the groups of a deleted pool as done, and forgets their scrubs. */
     public JobBoard withoutPool(int pool, long index) {
-        JobBoard board = this;
+        TreeMap<PgId, ScrubMark> marks = new TreeMap<>(scrubs);
+        marks.keySet().removeIf(group -> group.pool() == pool);
+        JobBoard board = withScrubs(marks);
         for (JobRecord job : all.values()) {
             GroupSet left = job.left().withoutPool(pool);
             if (left != job.left()) {
@@ -61,6 +76,6 @@ public record JobBoard(long nextId, SortedMap<Long, JobRecord> all) {
                                     .thenComparingLong(JobRecord::id))
                     .ifPresent(oldest -> jobs.remove(oldest.id()));
         }
-        return new JobBoard(Math.max(nextId, job.id() + 1), jobs);
+        return new JobBoard(Math.max(nextId, job.id() + 1), jobs, scrubs);
     }
 }

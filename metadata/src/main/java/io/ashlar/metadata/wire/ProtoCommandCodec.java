@@ -1,5 +1,6 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.NodeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
@@ -40,6 +41,10 @@ public final class ProtoCommandCodec {
             case Command.RaiseInSyncMin(int pool) ->
                     message.getRaiseInSyncMinBuilder().setPool(pool);
             case Command.MoveReplica c -> message.setMoveReplica(ProtoDeviceCodec.toMessage(c));
+            case Command.NoteScrubs(var primary, var marks) ->
+                    message.getNoteScrubsBuilder()
+                            .setPrimary(primary.value())
+                            .addAllMarks(ProtoScrubCodec.toMessages(marks));
             case Command.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
         }
         return message.build();
@@ -65,6 +70,10 @@ public final class ProtoCommandCodec {
             case RAISE_IN_SYNC_MIN ->
                     new Command.RaiseInSyncMin(message.getRaiseInSyncMin().getPool());
             case MOVE_REPLICA -> ProtoDeviceCodec.read(message.getMoveReplica());
+            case NOTE_SCRUBS ->
+                    new Command.NoteScrubs(
+                            new NodeId(message.getNoteScrubs().getPrimary()),
+                            ProtoScrubCodec.read(message.getNoteScrubs().getMarksList()));
             case DRAIN_DEVICE -> ProtoDeviceCodec.read(message.getDrainDevice());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };

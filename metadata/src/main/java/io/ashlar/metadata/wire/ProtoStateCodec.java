@@ -42,6 +42,7 @@ public final class ProtoStateCodec {
                         .setInSyncMinWanted(pool.inSyncMinWanted());
             }
         }
+        message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
         return message.build();
     }
@@ -57,6 +58,9 @@ public final class ProtoStateCodec {
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {
             state = state.withPool(changed(state, changes), List.of());
         }
+        state =
+                state.withJobs(
+                        state.jobs().withScrubs(ProtoScrubCodec.read(message.getScrubsList())));
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         return state;
     }

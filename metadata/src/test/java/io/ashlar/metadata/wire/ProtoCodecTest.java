@@ -43,6 +43,7 @@ class ProtoCodecTest {
                             3,
                             new ProcessId(new NodeId(4), 5),
                             new DeviceId(new UUID(6, 7))),
+                    new Command.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
                     new Command.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
                     new Command.SetVoters(5),
                     new Command.SplitPool(1, 256),

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
+import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
@@ -36,6 +37,7 @@ import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Role;
+import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
@@ -47,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -460,6 +463,7 @@ final class SnapshotHistory {
         state = state.withVersions(state.versions().withActive(2));
         state = state.withAdministration(state.administration().withVoters(3));
         state = withSplitPool(state);
+        state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
         NodeRecord node = Fixture.node(66, 1, "rack", 2);
         state =
                 state.withNode(
@@ -481,6 +485,11 @@ final class SnapshotHistory {
                                 new Command.SetReplicas(pool.id(), 5, 5))
                         .state();
         return split.withRecovery(state.recovery());
+    }
+
+    static SortedMap<PgId, ScrubMark> scrubMarks() {
+        var cursor = Optional.of(new ChunkId(new VolumeId(5), 6, 7));
+        return new TreeMap<>(Map.of(new PgId(1, 1), new ScrubMark(1000, 3000, 2000, 4, cursor)));
     }
 
     private static Snapshot withRecovery(Snapshot snapshot) {

@@ -34,6 +34,7 @@ public enum HealthCode {
     DEVICE_FAILED(WARNING, "Its replicas are rebuilt on other devices, if there are any."),
     DEVICE_FULL(CRITICAL, "Writes to its placement groups fail."),
     DEVICE_NEARLY_FULL(WARNING, "Writes will fail when it is full."),
+    SCRUB_OVERDUE(WARNING, "Damaged replicas may go unnoticed until no intact one is left."),
     METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
     BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
     VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),

@@ -3,6 +3,7 @@ package io.ashlar.node.health;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.metadata.state.ScrubMark;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -26,6 +27,7 @@ final class StorageChecks {
                 checkConsistency(answer.node(), scrub, raise);
             }
         }
+        checkScrubs(survey, raise);
         lostBlocks.forEach((volume, count) ->
                 raise.accept(
                         HealthCode.BLOCKS_LOST.about(
@@ -34,6 +36,21 @@ final class StorageChecks {
                                         .formatted(volume, count),
                                 "restore the blocks that 'ashlar scrub status' lists from a"
                                         + " backup, and scrub the volume again")));
+    }
+
+    private static void checkScrubs(ClusterSurvey survey, Consumer<Condition> raise) {
+        long overdue =
+                survey.state().jobs().scrubs().values().stream()
+                        .filter(mark -> mark.isOverdue(survey.nowMillis()))
+                        .count();
+        if (overdue > 0) {
+            raise.accept(
+                    HealthCode.SCRUB_OVERDUE.about(
+                            "cluster",
+                            "%s placement groups have had no deep scrub for over %s days"
+                                    .formatted(overdue, ScrubMark.OVERDUE.toDays()),
+                            "see why passes end early with 'ashlar scrub status', or run 'ashlar scrub start --deep'"));
+        }
     }
 
     private static void checkDevice(

@@ -73,6 +73,11 @@ public final class Metrics implements AutoCloseable {
                 "1 on the Raft leader");
         control("ashlar.control.index", metadata, m -> m.state().index(), "log index of the view");
         control(
+                "ashlar.scrub.oldest.seconds",
+                metadata,
+                m -> oldestScrubSeconds(m.state()),
+                "longest time that any placement group of the cluster has had no deep scrub");
+        control(
                 "ashlar.groups.primary",
                 metadata,
                 m -> primaries(m.state(), self),
@@ -261,6 +266,14 @@ public final class Metrics implements AutoCloseable {
                 .description(description)
                 .tags(tags)
                 .register(registry);
+    }
+
+    private static long oldestScrubSeconds(ControlState state) {
+        long nowMillis = System.currentTimeMillis();
+        return state.jobs().scrubs().values().stream()
+                .mapToLong(mark -> mark.unverifiedFor(nowMillis).toSeconds())
+                .max()
+                .orElse(0);
     }
 
     private void control(

@@ -57,6 +57,7 @@ import io.ashlar.node.recovery.StateBackups;
 import io.ashlar.node.services.ImportHost;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
+import io.ashlar.node.services.ScrubProgress;
 import io.ashlar.node.services.SnapshotScheduler;
 import io.ashlar.node.services.SocketBuffers;
 import io.ashlar.node.services.StallDetector;
@@ -298,6 +299,15 @@ public final class NodeAssembly implements AutoCloseable {
         PlacementLog placementLog =
                 new PlacementLog(controlShard, InstantSource.system(), LOG::info);
         opened("placement log", metadata.watch(controlShard, placementLog::onState)::run);
+        ScrubProgress scrubs =
+                new ScrubProgress(
+                        self.node(),
+                        metadata,
+                        groups::scrubs,
+                        System::currentTimeMillis,
+                        controlShard);
+        groups.useScrubHistory(scrubs::historyOf);
+        opened("scrub progress", scrubs.start()::run);
         groups.start();
         opened("groups", groups::stop);
         opened("latencies", groups.latencies().start(() -> sentBytes(transport))::run);

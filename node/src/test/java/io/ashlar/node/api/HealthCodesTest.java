@@ -22,7 +22,9 @@ import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Recovery;
+import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.node.Fixtures;
 import io.ashlar.node.health.HealthCode;
 import io.ashlar.node.health.LocalChecks;
@@ -170,6 +172,10 @@ class HealthCodesTest extends ApiFixture {
             case DEVICE_FAILED -> device("'failure': 'I/O error'");
             case DEVICE_FULL -> device("'writable': false, 'nearlyFull': true");
             case DEVICE_NEARLY_FULL -> device("'writable': true, 'nearlyFull': true");
+            case SCRUB_OVERDUE -> {
+                noteDeepScrub(Duration.ofDays(11));
+                yield new Problem("cluster", () -> noteDeepScrub(Duration.ofDays(9)));
+            }
             case METADATA_DISK_LOW ->
                     local(
                             "node/1",
@@ -251,6 +257,14 @@ class HealthCodesTest extends ApiFixture {
     private Problem reports(String subject, String fields) {
         nodeTwoReports = fields.replace('\'', '"');
         return new Problem(subject, () -> nodeTwoReports = "{}");
+    }
+
+    private void noteDeepScrub(Duration ago) {
+        PgConfig group = metadata.state().placementGroups().values().iterator().next();
+        long millis = System.currentTimeMillis() - ago.toMillis();
+        ScrubMark mark = new ScrubMark(1, millis, millis, 0, Optional.empty());
+        metadata.apply(
+                new Command.NoteScrubs(group.primary(), new TreeMap<>(Map.of(group.id(), mark))));
     }
 
     private Problem device(String fields) {

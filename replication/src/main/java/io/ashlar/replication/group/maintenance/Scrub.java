@@ -1,8 +1,10 @@
 package io.ashlar.replication.group.maintenance;
 
+import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.Inspection;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
@@ -23,6 +25,7 @@ import io.ashlar.replication.wire.GroupMessage;
 import io.ashlar.replication.wire.ScrubMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -51,26 +54,24 @@ public final class Scrub implements MaintenanceTask {
     /** The state of a running pass. */
     private static final class Pass {
         final ScrubRecord.Order order;
+        final ScrubBudget.Lane lane;
         final ArrayDeque<ChunkId> chunks = new ArrayDeque<>();
         Optional<ChunkId> after;
-
-        /** The last completed chunk. */
-        Optional<ChunkId> last;
-
         boolean isListed;
         @Nullable ChunkId chunk;
         int nextBlock;
         int endBlock;
         long chunksDone;
         long stepBeganNanos;
+        long stepBytes;
 
         /** Uncommitted repair entries. The pass completes only when they are committed. */
         int repairsOpen;
 
-        Pass(ScrubRecord.Order order, Optional<ChunkId> after) {
+        Pass(ScrubRecord.Order order, ScrubBudget.Lane lane, Optional<ChunkId> after) {
             this.order = order;
             this.after = after;
-            this.last = Optional.empty();
+            this.lane = lane;
         }
     }
 
@@ -137,6 +138,8 @@ public final class Scrub implements MaintenanceTask {
         this.settings = budget.settings();
         this.record = record;
         this.self = environment.self().node();
+        budget.historyOf(group.id())
+                .ifPresent(history -> record.adopt(history, environment.clock().nanos()));
     }
 
     public ScrubStatus status(long nowNanos) {
@@ -150,9 +153,13 @@ public final class Scrub implements MaintenanceTask {
     @Override
     public void close() {
         closed = true;
+        stop();
+    }
+
+    private void stop() {
         if (pass != null) {
+            pass.lane.end(pass.order.isForJob());
             pass = null;
-            budget.end();
         }
     }
 
@@ -161,8 +168,9 @@ public final class Scrub implements MaintenanceTask {
     @Override
     public void onTick(long nowNanos) {
         if (pass == null) {
-            if (primary.isServing() && record.isDue(nowNanos) && budget.begin()) {
-                begin(nowNanos);
+            ScrubRecord.Order due = primary.isServing() ? record.due(nowNanos) : null;
+            if (due != null) {
+                tryToBegin(due, nowNanos);
             }
             return;
         }
@@ -170,24 +178,25 @@ public final class Scrub implements MaintenanceTask {
         checkAnswers(inspections, nowNanos);
     }
 
-    /** Whether no pass is running or due. */
+    /** A scheduled pass may wait for its turn for days, so the checks of idle groups start it. */
     @Override
     public boolean isIdle(long nowNanos) {
-        return pass == null && !record.isDue(nowNanos);
+        return pass == null && !record.isOrderDue(nowNanos);
     }
 
-    private void begin(long nowNanos) {
-        ScrubRecord.Order order = record.due(nowNanos);
-        if (order == null) {
-            budget.end();
+    private void tryToBegin(ScrubRecord.Order order, long nowNanos) {
+        ScrubBudget.Lane lane = budget.of(replica.device().id());
+        boolean may =
+                order.isForJob()
+                        ? lane.beginRequested()
+                        : lane.beginScheduled(group.id(), record.dueNanos(order), nowNanos);
+        if (!may) {
             return;
         }
         record.begin(order);
         // A volume's chunks are contiguous in the listing.
         Optional<ChunkId> after = order.volume().flatMap(volume -> ChunkId.before(volume, 0));
-        Optional<ChunkId> compared = record.comparedTo(order);
-        pass = new Pass(order, compared.or(() -> after));
-        pass.last = compared;
+        pass = new Pass(order, lane, record.comparedTo(order).or(() -> after));
         LOG.debug("{}: scrub begins, {}", group.id(), order);
         list(pass);
     }
@@ -196,11 +205,10 @@ public final class Scrub implements MaintenanceTask {
         if (pass != ended) {
             return;
         }
-        pass = null;
+        stop();
         lists = null;
         inspections = null;
         release();
-        budget.end();
         long now = environment.clock().nanos();
         if (problem == null) {
             record.ended(ended.order, now);
@@ -209,7 +217,7 @@ public final class Scrub implements MaintenanceTask {
             }
         } else {
             LOG.info("{}: the scrub ends early: {}", group.id(), problem);
-            record.interrupted(ended.order, ended.last, problem, now);
+            record.interrupted(problem, now);
         }
     }
 
@@ -329,8 +337,7 @@ public final class Scrub implements MaintenanceTask {
     private void next(Pass running) {
         while (!closed && pass == running) {
             if (!record.isWanted(running.order)) {
-                pass = null;
-                budget.end();
+                stop();
                 return;
             }
             ChunkId chunk = running.chunk;
@@ -341,7 +348,7 @@ public final class Scrub implements MaintenanceTask {
                 return;
             }
             if (chunk != null) {
-                running.last = Optional.of(chunk);
+                record.compared(running.order, chunk);
                 running.chunk = null;
                 running.chunksDone++;
             } else if (!running.chunks.isEmpty()) {
@@ -451,12 +458,21 @@ public final class Scrub implements MaintenanceTask {
             }
         }
         long bytes = (long) range.count() * Sizes.BLOCK_BYTES;
+        running.stepBytes = copies.values().stream().mapToLong(Scrub::storedBytes).max().orElse(0);
         record.bytes += bytes;
         environment.counters().scrubbedBytes.add(bytes);
         if (!environment.rules().has(Rule.REPAIR_HELD)) {
             release();
         }
         repair(running, range, repairs);
+    }
+
+    private static long storedBytes(Inspection copy) {
+        long blocks =
+                Arrays.stream(copy.checksums())
+                        .filter(sum -> sum != Blocks.ABSENT && sum != Crc32c.OF_ZERO_BLOCK)
+                        .count();
+        return Math.max(1, blocks) * Sizes.BLOCK_BYTES;
     }
 
     private void reportInconsistent(
@@ -547,10 +563,13 @@ public final class Scrub implements MaintenanceTask {
     private void throttle(Pass running, BlockRange range) {
         running.nextBlock = range.end();
         long now = environment.clock().nanos();
-        long bytes = (long) range.count() * Sizes.BLOCK_BYTES;
-        long throttle =
-                budget.delayNanos(
-                        now, bytes, now - running.stepBeganNanos, running.order.isForJob());
-        shard.schedule(throttle, () -> next(running));
+        ScrubBudget.Step step =
+                new ScrubBudget.Step(
+                        running.stepBytes,
+                        now - running.stepBeganNanos,
+                        replica.device().space().usedBytes(),
+                        now - record.dueNanos(running.order),
+                        running.order.isForJob());
+        shard.schedule(running.lane.delayNanos(now, step), () -> next(running));
     }
 }

@@ -3,21 +3,29 @@ package io.ashlar.replication.group.maintenance;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's scrub history in this process, across terms. Kept only in memory: an extra pass after a
- * restart is cheaper than a Raft command for every pass. Owned by the group's shard.
+ * A group's scrub history in this process, across terms. Each term {@linkplain #adopt adopts} what
+ * other primaries have done. Owned by the group's shard.
  */
 public final class ScrubRecord {
     /** Maximum delay before a job's pass is retried. */
     private static final long ORDER_RETRY_NANOS_MAX = 5_000_000_000L;
+
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** Two ends of a pass that are this close are the same one, seen through two clocks. */
+    private static final long SAME_END_NANOS = 60_000_000_000L;
 
     /**
      * The parameters of a pass.
@@ -28,6 +36,10 @@ public final class ScrubRecord {
         boolean isForJob() {
             return job != 0;
         }
+
+        boolean isScheduledDeep() {
+            return job == 0 && deep;
+        }
     }
 
     /** Where an interrupted pass stopped. All chunks up to {@code last} have been compared. */
@@ -35,11 +47,19 @@ public final class ScrubRecord {
 
     private final PgId pg;
     private final ScrubSettings settings;
+    private final long salt;
+
+    /** Of a job's pass, or of a light one. */
     private @Nullable Stopped stopped;
+
+    /** Of the scheduled deep pass, which other passes must not reset. */
+    private Optional<ChunkId> deepCursor = Optional.empty();
+
+    private long retryNanos;
     private long lightDueNanos;
     private long deepDueNanos;
-    private long lightEndedNanos = -1;
-    private long deepEndedNanos = -1;
+    private long lightEndedNanos = NEVER;
+    private long deepEndedNanos = NEVER;
     private @Nullable Order order;
     private long orderDueNanos;
 
@@ -60,6 +80,8 @@ public final class ScrubRecord {
      */
     public ScrubRecord(PgId pg, ScrubSettings settings, long nowNanos, long salt) {
         this.pg = pg;
+        this.salt = salt;
+        this.retryNanos = nowNanos;
         this.orderDueNanos = nowNanos;
         this.settings = settings;
         this.lightDueNanos = nowNanos + spread(salt, settings.lightNanos());
@@ -72,6 +94,43 @@ public final class ScrubRecord {
         z = (z ^ z >>> 30) * 0xBF58_476D_1CE4_E5B9L;
         z = (z ^ z >>> 27) * 0x94D0_49BB_1331_11EBL;
         return Math.floorMod(z ^ z >>> 31, interval);
+    }
+
+    /** Continues from the recorded history, where that is ahead of this process's own. */
+    void adopt(ScrubHistory history, long nowNanos) {
+        long light = endOf(history.sinceLightNanos(), nowNanos);
+        long deep = endOf(history.sinceDeepNanos(), nowNanos);
+        long began = nowNanos - history.knownNanos();
+        if (isLater(light, lightEndedNanos)) {
+            lightEndedNanos = light;
+            lightDueNanos = light + settings.lightNanos();
+            lightPasses = history.lightPasses();
+        } else if (lightEndedNanos == NEVER) {
+            lightDueNanos = began + spread(salt, settings.lightNanos());
+        }
+        if (isLater(deep, deepEndedNanos)) {
+            deepEndedNanos = deep;
+            deepDueNanos = deep + settings.deepNanos();
+            deepCursor = Optional.empty();
+        } else if (deepEndedNanos == NEVER) {
+            deepDueNanos = began + spread(~salt, settings.deepNanos());
+        }
+        if (!isLater(deepEndedNanos, deep)) {
+            deepCursor =
+                    Stream.concat(deepCursor.stream(), history.deepCursor().stream())
+                            .max(Comparator.naturalOrder());
+        }
+        if (deepCursor.isPresent()) {
+            deepDueNanos = Math.min(deepDueNanos, nowNanos);
+        }
+    }
+
+    private static long endOf(long sinceNanos, long nowNanos) {
+        return sinceNanos < 0 ? NEVER : nowNanos - sinceNanos;
+    }
+
+    private static boolean isLater(long endNanos, long otherNanos) {
+        return endNanos != NEVER && (otherNanos == NEVER || endNanos - otherNanos > SAME_END_NANOS);
     }
 
     /**
@@ -90,7 +149,7 @@ public final class ScrubRecord {
         return order != null && order.job != jobDone;
     }
 
-    private boolean isOrderDue(long nowNanos) {
+    boolean isOrderDue(long nowNanos) {
         return isOrdered() && nowNanos - orderDueNanos >= 0;
     }
 
@@ -104,20 +163,27 @@ public final class ScrubRecord {
                 : null;
     }
 
-    boolean isDue(long nowNanos) {
+    private boolean isDue(long nowNanos) {
         return isOrderDue(nowNanos)
-                || nowNanos - lightDueNanos >= 0
-                || nowNanos - deepDueNanos >= 0;
+                || (nowNanos - retryNanos >= 0
+                        && (nowNanos - lightDueNanos >= 0 || nowNanos - deepDueNanos >= 0));
+    }
+
+    /** When a scheduled pass became due. Interruptions do not change that. */
+    long dueNanos(Order pass) {
+        return pass.deep ? deepDueNanos : lightDueNanos;
     }
 
     /**
      * Starts a pass. A deep pass clears the unrecoverable blocks in its scope, since it checks them
-     * again.
+     * again; a resumed one keeps those that it has passed.
      */
     void begin(Order pass) {
         if (pass.deep) {
+            Optional<ChunkId> passed = comparedTo(pass);
             unrecoverable.removeIf(place ->
-                    pass.volume.isEmpty() || pass.volume.get().equals(place.chunk().volume()));
+                    (pass.volume.isEmpty() || pass.volume.get().equals(place.chunk().volume()))
+                            && (passed.isEmpty() || place.chunk().compareTo(passed.get()) > 0));
         }
     }
 
@@ -126,16 +192,30 @@ public final class ScrubRecord {
      * slow member from preventing a long pass from ever finishing.
      */
     Optional<ChunkId> comparedTo(Order pass) {
+        if (pass.isScheduledDeep()) {
+            return deepCursor;
+        }
         Stopped before = stopped;
         return before != null && before.order.equals(pass)
                 ? Optional.of(before.last)
                 : Optional.empty();
     }
 
+    /** Records that a pass has compared all chunks up to this one. */
+    void compared(Order pass, ChunkId last) {
+        if (pass.isScheduledDeep()) {
+            deepCursor = Optional.of(last);
+        } else {
+            stopped = new Stopped(pass, last);
+        }
+    }
+
     /** Records a completed pass. */
     void ended(Order pass, long nowNanos) {
         problem = "";
-        stopped = null;
+        if (stopped != null && stopped.order.equals(pass)) {
+            stopped = null;
+        }
         if (pass.isForJob()) {
             jobDone = pass.job;
         }
@@ -145,6 +225,7 @@ public final class ScrubRecord {
         lightEndedNanos = nowNanos;
         lightDueNanos = nowNanos + settings.lightNanos();
         if (pass.deep) {
+            deepCursor = Optional.empty();
             deepEndedNanos = nowNanos;
             deepDueNanos = nowNanos + settings.deepNanos();
         } else {
@@ -152,17 +233,11 @@ public final class ScrubRecord {
         }
     }
 
-    /**
-     * Records an interrupted pass.
-     *
-     * @param last the last chunk compared, if any
-     */
-    void interrupted(Order pass, Optional<ChunkId> last, String why, long nowNanos) {
+    /** Records an interrupted pass. */
+    void interrupted(String why, long nowNanos) {
         problem = why;
-        stopped = last.map(chunk -> new Stopped(pass, chunk)).orElse(null);
         orderDueNanos = nowNanos + Math.min(settings.retryNanos(), ORDER_RETRY_NANOS_MAX);
-        lightDueNanos = Math.max(lightDueNanos, nowNanos + settings.retryNanos());
-        deepDueNanos = Math.max(deepDueNanos, nowNanos + settings.retryNanos());
+        retryNanos = nowNanos + settings.retryNanos();
     }
 
     /**
@@ -185,13 +260,15 @@ public final class ScrubRecord {
                 state,
                 shown != null && shown.deep,
                 chunksDone,
-                lightEndedNanos < 0 ? -1 : nowNanos - lightEndedNanos,
-                deepEndedNanos < 0 ? -1 : nowNanos - deepEndedNanos,
+                lightEndedNanos == NEVER ? -1 : nowNanos - lightEndedNanos,
+                deepEndedNanos == NEVER ? -1 : nowNanos - deepEndedNanos,
                 bytes,
                 damaged,
                 repaired,
                 inconsistent,
                 List.copyOf(unrecoverable),
+                lightPasses,
+                deepCursor,
                 problem);
     }
 }

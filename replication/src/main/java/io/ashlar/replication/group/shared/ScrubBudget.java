@@ -1,23 +1,114 @@
 package io.ashlar.replication.group.shared;
 
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
+import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubSettings;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number and rate of a process's scrubs. Thread-safe; each method is one short critical
- * section.
+ * Paces scrubs per device of the primary. Thread-safe; each method is one short critical section.
  *
- * <p>To yield to host I/O, a scrub pauses after each step for a multiple of the step's duration, so
- * the busier the disks are, the less it reads.
+ * <p>A device's passes share a rate that covers all its data within the deep interval, even if this
+ * node is the primary of all its groups. To yield to host I/O, a pass also pauses after each step
+ * for a multiple of the step's duration. As a pass gets late, the rate rises and that pause
+ * vanishes.
  */
 public final class ScrubBudget {
-    /** A scheduled scrub pauses for this multiple of each step's duration. */
+    /** A scheduled pass that is on time pauses for this multiple of each step's duration. */
     private static final int BACKGROUND_DELAY_FACTOR = 4;
+
+    /** Leaves time for the light passes, which read 7/16 of the data in a week. */
+    private static final double HEADROOM = 1.5;
+
+    /** A pass has reached its full speed when it is late by this part of the deep interval. */
+    private static final double LATE_PART = 1.0 / 7;
+
+    /** The multiple of the regular rate at full speed. */
+    private static final int LATE_RATE_FACTOR = 3;
 
     private static final long SECOND = 1_000_000_000L;
 
+    /** A waiting group asks once a second. One that has stopped asking loses its turn. */
+    private static final long TURN_NANOS = 3 * SECOND;
+
+    /** The waiting group that has been due for the longest. */
+    private record Next(PgId pg, long dueNanos, long askedNanos) {}
+
+    /** One device's passes. */
+    public final class Lane {
+        private int scheduled;
+        private int requested;
+        private @Nullable Next next;
+        private long freeNanos = Long.MIN_VALUE;
+
+        /** Tries to start a job's pass; on success, {@link #end} must follow. */
+        public synchronized boolean beginRequested() {
+            boolean may = requested < settings.passesMax();
+            requested += may ? 1 : 0;
+            return may;
+        }
+
+        /**
+         * Tries to start a scheduled pass; on success, {@link #end} must follow. Groups start in
+         * the order in which they became due.
+         */
+        public synchronized boolean beginScheduled(PgId pg, long dueNanos, long nowNanos) {
+            Next ahead = next;
+            if (ahead != null
+                    && !ahead.pg.equals(pg)
+                    && ahead.dueNanos - dueNanos <= 0
+                    && nowNanos - ahead.askedNanos < TURN_NANOS) {
+                return false;
+            }
+            boolean may = scheduled < settings.passesMax();
+            scheduled += may ? 1 : 0;
+            next = may ? null : new Next(pg, dueNanos, nowNanos);
+            return may;
+        }
+
+        public synchronized void end(boolean isRequested) {
+            requested -= isRequested ? 1 : 0;
+            scheduled -= isRequested ? 0 : 1;
+        }
+
+        /** Accounts for a completed step, and returns the delay before the pass's next one. */
+        public synchronized long delayNanos(long nowNanos, Step step) {
+            double urgency = Math.clamp(step.lateNanos / (LATE_PART * settings.deepNanos()), 0, 1);
+            double regular = HEADROOM * step.deviceBytes * SECOND / settings.deepNanos();
+            double rate =
+                    Math.max(
+                            step.isRequested
+                                    ? settings.bytesPerSecondMax()
+                                    : settings.bytesPerSecond(),
+                            regular
+                                    * (step.isRequested
+                                            ? LATE_RATE_FACTOR
+                                            : 1 + (LATE_RATE_FACTOR - 1) * urgency));
+            long from = freeNanos == Long.MIN_VALUE ? nowNanos : Math.max(freeNanos, nowNanos);
+            freeNanos = from + (long) ((double) step.bytes * SECOND / rate);
+            double pause = step.isRequested ? 1 : BACKGROUND_DELAY_FACTOR * (1 - urgency);
+            return Math.max(freeNanos - nowNanos, (long) (pause * step.tookNanos));
+        }
+    }
+
+    /**
+     * A completed step of a pass.
+     *
+     * @param bytes read from the device; unwritten blocks do not count
+     * @param deviceBytes all data on the device
+     * @param lateNanos since the pass became due
+     */
+    public record Step(
+            long bytes, long tookNanos, long deviceBytes, long lateNanos, boolean isRequested) {}
+
     private final ScrubSettings settings;
-    private int running;
-    private long freeNanos = Long.MIN_VALUE;
+    private final Map<DeviceId, Lane> lanes = new HashMap<>();
+    private volatile Function<PgId, Optional<ScrubHistory>> histories = _ -> Optional.empty();
 
     public ScrubBudget(ScrubSettings settings) {
         this.settings = settings;
@@ -27,31 +118,18 @@ public final class ScrubBudget {
         return settings;
     }
 
-    /** Tries to start a pass; on success, {@link #end} must follow. */
-    public synchronized boolean begin() {
-        if (running >= settings.passesMax()) {
-            return false;
-        }
-        running++;
-        return true;
-    }
-
-    public synchronized void end() {
-        running--;
+    public synchronized Lane of(DeviceId device) {
+        return lanes.computeIfAbsent(device, _ -> new Lane());
     }
 
     /**
-     * Accounts for a completed step.
-     *
-     * @param tookNanos its duration
-     * @return the delay before the next step
+     * @param source must not block
      */
-    public synchronized long delayNanos(
-            long nowNanos, long bytes, long tookNanos, boolean isManual) {
-        long rate = isManual ? settings.bytesPerSecondMax() : settings.bytesPerSecond();
-        long from = freeNanos == Long.MIN_VALUE ? nowNanos : Math.max(freeNanos, nowNanos);
-        freeNanos = from + bytes * SECOND / rate;
-        long delay = (isManual ? 1 : BACKGROUND_DELAY_FACTOR) * tookNanos;
-        return Math.max(freeNanos - nowNanos, delay);
+    public void useHistory(Function<PgId, Optional<ScrubHistory>> source) {
+        histories = source;
+    }
+
+    public Optional<ScrubHistory> historyOf(PgId pg) {
+        return histories.apply(pg);
     }
 }

@@ -2,45 +2,85 @@ package io.ashlar.replication.group.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.PgId;
 import io.ashlar.replication.ScrubSettings;
+import io.ashlar.replication.group.shared.ScrubBudget.Lane;
+import io.ashlar.replication.group.shared.ScrubBudget.Step;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Scrubs of a process share one rate, and give way to those who have work to do. */
+/** A device's scrubs share one rate, yield to hosts, and still meet their deadline. */
 class ScrubBudgetTest {
     private static final long MILLI = 1_000_000L;
+    private static final long DAY = 86_400_000 * MILLI;
     private static final int MIB = 1 << 20;
+    private static final long TIB = 1L << 40;
 
-    private final ScrubBudget budget =
-            new ScrubBudget(new ScrubSettings(1, 1, 1, 8L * MIB, 64L * MIB, 1, 256 * 1024, 2));
+    private final ScrubBudget budget = new ScrubBudget(ScrubSettings.DEFAULT);
+    private final Lane lane = budget.of(new DeviceId(new UUID(0, 1)));
+    private final Lane other = budget.of(new DeviceId(new UUID(0, 2)));
 
-    /** Protects disks from more scrubs at a time than are allowed. */
-    @Test
-    void onlySoManyPassesRunAtATime() {
-        assertThat(budget.begin()).isTrue();
-        assertThat(budget.begin()).isTrue();
-        assertThat(budget.begin()).isFalse();
-        budget.end();
-        assertThat(budget.begin()).isTrue();
+    private static PgId pg(int index) {
+        return new PgId(1, index);
     }
 
-    /** Protects the rate: two scrubs together are no faster than one. */
-    @Test
-    void allPassesShareOneRate() {
-        assertThat(budget.delayNanos(0, MIB, 0, false)).isEqualTo(125 * MILLI);
-        assertThat(budget.delayNanos(0, MIB, 0, false)).isEqualTo(250 * MILLI);
-        assertThat(budget.delayNanos(250 * MILLI, MIB, 0, false)).isEqualTo(125 * MILLI);
+    private static Step step(long bytes, long tookNanos, boolean isRequested) {
+        return new Step(bytes, tookNanos, 0, 0, isRequested);
     }
 
-    /** An operator who waits for it gets the full rate. */
     @Test
-    void byHandItIsFaster() {
-        assertThat(budget.delayNanos(0, 8 * MIB, 0, true)).isEqualTo(125 * MILLI);
+    void onlySoManyPassesRunOnADeviceAtATime() {
+        assertThat(lane.beginScheduled(pg(1), 0, 0)).isTrue();
+        assertThat(lane.beginScheduled(pg(2), 0, 0)).isTrue();
+        assertThat(lane.beginScheduled(pg(3), 0, 0)).isFalse();
+        assertThat(other.beginScheduled(pg(4), 0, 0)).isTrue();
+        assertThat(lane.beginRequested()).as("a job does not wait for them").isTrue();
+        lane.end(false);
+        assertThat(lane.beginScheduled(pg(3), 0, 0)).isTrue();
     }
 
-    /** Protects hosts: the longer a step took, the busier the disks, and the longer the rest. */
     @Test
-    void restsLongerWhenDisksAreBusy() {
-        assertThat(budget.delayNanos(0, 4096, 500 * MILLI, false)).isEqualTo(2_000 * MILLI);
-        assertThat(budget.delayNanos(0, 4096, 500 * MILLI, true)).isEqualTo(500 * MILLI);
+    void theGroupThatIsDueForTheLongestGoesFirst() {
+        lane.beginScheduled(pg(1), 0, 0);
+        lane.beginScheduled(pg(2), 0, 0);
+        lane.beginScheduled(pg(3), -1, 0);
+        lane.beginScheduled(pg(4), -DAY, 0);
+        lane.end(false);
+        assertThat(lane.beginScheduled(pg(3), -1, 0)).isFalse();
+        assertThat(lane.beginScheduled(pg(3), -1, DAY)).as("the other is gone").isTrue();
+    }
+
+    @Test
+    void allPassesOfADeviceShareOneRate() {
+        assertThat(lane.delayNanos(0, step(MIB, 0, false))).isEqualTo(125 * MILLI);
+        assertThat(lane.delayNanos(0, step(MIB, 0, false))).isEqualTo(250 * MILLI);
+        assertThat(other.delayNanos(0, step(MIB, 0, false))).isEqualTo(125 * MILLI);
+        assertThat(lane.delayNanos(250 * MILLI, step(MIB, 0, false))).isEqualTo(125 * MILLI);
+    }
+
+    @Test
+    void aRequestedPassIsFaster() {
+        assertThat(lane.delayNanos(0, step(8 * MIB, 0, true))).isEqualTo(125 * MILLI);
+    }
+
+    @Test
+    void thePauseGrowsWhenDisksAreBusy() {
+        assertThat(lane.delayNanos(0, step(4096, 500 * MILLI, false))).isEqualTo(2_000 * MILLI);
+        assertThat(lane.delayNanos(0, step(4096, 500 * MILLI, true))).isEqualTo(500 * MILLI);
+    }
+
+    /** The worst case: all groups are due at once, and a third of them have their primary here. */
+    @Test
+    void aFullHardDiskIsScrubbedBeforeThatIsOverdue() {
+        long tookNanos = 10 * MILLI;
+        int pieceBytes = ScrubSettings.DEFAULT.pieceBytes();
+        long now = 0;
+        for (long left = 16 * TIB / 3; left > 0; left -= 2L * pieceBytes) {
+            now += tookNanos; // two passes side by side
+            Step step = new Step(pieceBytes, tookNanos, 16 * TIB, now, false);
+            now += Math.max(lane.delayNanos(now, step), lane.delayNanos(now, step));
+        }
+        assertThat(now).isLessThan(3 * DAY);
     }
 }
