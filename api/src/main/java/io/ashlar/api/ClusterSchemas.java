@@ -38,6 +38,7 @@ public final class ClusterSchemas {
      * @param jobs running or paused
      * @param lostLinks broken links between live nodes; absent if there are none
      * @param formats the active versions; absent from earlier releases
+     * @param copying absent while no replicas are being copied between nodes
      */
     public record Status(
             UUID cluster,
@@ -56,7 +57,28 @@ public final class ClusterSchemas {
             List<String> warnings,
             @Nullable List<Job> jobs,
             @Nullable List<NodeSchemas.LostLink> lostLinks,
-            UpgradeSchemas.@Nullable Formats formats) {}
+            UpgradeSchemas.@Nullable Formats formats,
+            @Nullable Copying copying) {}
+
+    /**
+     * The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
+     *
+     * @param replicas that are missing or incomplete
+     * @param bytes their size
+     * @param bytesPerSecond over the last minute
+     * @param secondsLeft at that rate; absent while it is 0
+     */
+    public record Copying(
+            int replicas,
+            long bytes,
+            long bytesLeft,
+            long bytesPerSecond,
+            @Nullable Long secondsLeft) {
+        public static Copying of(int replicas, long bytes, long bytesLeft, long bytesPerSecond) {
+            Long seconds = bytesPerSecond == 0 ? null : Math.ceilDiv(bytesLeft, bytesPerSecond);
+            return new Copying(replicas, bytes, bytesLeft, bytesPerSecond, seconds);
+        }
+    }
 
     /** Counts of placement groups, and why some are not healthy: reason to number of groups. */
     public record Groups(

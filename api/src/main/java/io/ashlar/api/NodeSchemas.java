@@ -135,6 +135,7 @@ public final class NodeSchemas {
      * @param conditions that only it can see; absent from earlier releases
      * @param wallMillis its clock; absent from earlier releases
      * @param canVote whether it votes in the control plane now; absent from earlier releases
+     * @param copying what it has to copy as a primary; absent if nothing
      */
     public record Local(
             UUID cluster,
@@ -152,7 +153,8 @@ public final class NodeSchemas {
             @Nullable List<DataLink> links,
             @Nullable List<HealthSchemas.Condition> conditions,
             @Nullable Long wallMillis,
-            @Nullable Boolean canVote) {}
+            @Nullable Boolean canVote,
+            ClusterSchemas.@Nullable Copying copying) {}
 
     /** No traffic from one node reaches another, although both are alive. */
     public record LostLink(int from, int to) {}

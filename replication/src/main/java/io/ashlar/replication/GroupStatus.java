@@ -11,6 +11,7 @@ import io.ashlar.common.PgId;
  * @param committed the commit point known to this node
  * @param learners how many learners are catching up from this node
  * @param learnBytesLeft an estimate of the bytes that they still need
+ * @param learnBytesDone the bytes that they have received
  */
 public record GroupStatus(
         PgId pg,
@@ -19,7 +20,8 @@ public record GroupStatus(
         long lastSequence,
         long committed,
         int learners,
-        long learnBytesLeft) {
+        long learnBytesLeft,
+        long learnBytesDone) {
     public enum Role {
         /** Serving requests. */
         PRIMARY,

@@ -1,7 +1,5 @@
 package io.ashlar.replication;
 
-import io.ashlar.replication.split.SplitAll;
-import io.ashlar.replication.group.device.DevicePlacement;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
 import io.ashlar.chunkstore.Space;
@@ -24,6 +22,7 @@ import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.client.GroupClients;
 import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.replication.group.device.DevicePlacement;
 import io.ashlar.replication.group.primary.RequestOrigin;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -36,6 +35,7 @@ import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
 import io.ashlar.replication.lease.LinkWatch;
+import io.ashlar.replication.split.SplitAll;
 import io.ashlar.replication.split.SplitDevice;
 import io.ashlar.replication.split.SplitOrder;
 import io.ashlar.replication.wire.ForwardMessage.PrepareByReference;
@@ -47,7 +47,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -229,7 +228,7 @@ public final class ReplicationNode implements BlockGroups {
     private void register(ChunkDevice disk) {
         SplitDevice device = new SplitDevice(disk);
         device.resumeDeletions(loader);
-placement.add(device);
+        placement.add(device);
         devices.add(device);
     }
 
@@ -313,7 +312,10 @@ placement.add(device);
      */
     public void moveReplica(PgId pg, DeviceId to, Consumer<MoveOutcome> done) {
         Runnable refuse = () -> done.accept(new MoveOutcome.NotMoved("no such replica or device"));
-        device(to).ifPresentOrElse(target -> withGroup(pg, group -> group.moveTo(target, done), refuse), refuse);
+        device(to)
+                .ifPresentOrElse(
+                        target -> withGroup(pg, group -> group.moveTo(target, done), refuse),
+                        refuse);
     }
 
     /** Ends the move of a group's replica as soon as that is safe. It may still succeed. */
@@ -398,11 +400,13 @@ placement.add(device);
         TreeMap<PgId, Slot> mine = byShard.get(number);
         views[number] = state;
         if (number == 0) {
+            NodeRecord self = state.nodes().get(environment.self().node());
             environment
                     .copies()
                     .limit(
                             state.settings().copyBytesPerSecondMin(),
-                            state.settings().copyBytesPerSecondMax());
+                            state.settings().copyBytesPerSecondMax(),
+                            self == null ? 1 : self.deviceBytes().size());
             environment.ciphers().retain(state.volumes().keySet());
         }
         for (Slot slot : List.copyOf(mine.values())) {
@@ -527,8 +531,7 @@ placement.add(device);
         // All shards get a new view at once, and would choose the same device.
         synchronized (this) {
             device = chooseDevice(pg, member, state).orElse(null);
-            if (device == null
-                    || (ordered != null && !splitOrder.beginOpening(pg, ordered))) {
+            if (device == null || (ordered != null && !splitOrder.beginOpening(pg, ordered))) {
                 return;
             }
             placement.noteStored(pg, device);
@@ -544,13 +547,18 @@ placement.add(device);
 
     /** Splits the replica if its pool has been split since it was stored, and then loads it. */
     private void open(int number, PgId pg, SplitDevice device, Striping striping, Runnable load) {
-new SplitAll(pg, striping, loader, placement::noteStored).open(device, devices, isOpen -> {
-                    if (isOpen) {
-                        load.run();
-                    } else {
-                        shards.get(number).execute(() -> onLoaded(number, pg, device, null));
-                    }
-                });
+        new SplitAll(pg, striping, loader, placement::noteStored)
+                .open(
+                        device,
+                        devices,
+                        isOpen -> {
+                            if (isOpen) {
+                                load.run();
+                            } else {
+                                shards.get(number)
+                                        .execute(() -> onLoaded(number, pg, device, null));
+                            }
+                        });
     }
 
     private void load(int number, PgId pg, SplitDevice device, ControlState state, long promised) {
@@ -663,7 +671,8 @@ new SplitAll(pg, striping, loader, placement::noteStored).open(device, devices, 
     }
 
     /** A group that was closed for a split stays on its device, if that works. */
-    private Optional<SplitDevice> chooseDevice(PgId pg, @Nullable Member member, ControlState state) {
+    private Optional<SplitDevice> chooseDevice(
+            PgId pg, @Nullable Member member, ControlState state) {
         Slot former = closed.get(pg);
         if (former != null && former.group.device().failure().isEmpty()) {
             return device(former.group.device().id());
@@ -744,7 +753,7 @@ new SplitAll(pg, striping, loader, placement::noteStored).open(device, devices, 
                 .removeIf(slot -> {
                     boolean isOver = slot.group.isDeleted();
                     if (isOver) {
-placement.forget(slot.group.id());
+                        placement.forget(slot.group.id());
                         slots.remove(slot.group.id());
                         closed.remove(slot.group.id());
                         earlyRequests.remove(slot.group.id());

@@ -17,8 +17,8 @@ import io.ashlar.common.Check;
  *     retained
  * @param copyBytes the size of one catch-up message
  * @param copyBytesInFlight the limit of unacknowledged catch-up bytes per group and learner
- * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups;
- *     each source may always send one message
+ * @param learnBytesInFlight the limit of catch-up bytes in flight to one process, over all groups,
+ *     for up to four devices; each source may always send one message
  * @param stableNanos how long a backup must have been responsive before it is made primary by a
  *     hand-over
  * @param handOversMax the limit of concurrent hand-overs per process
@@ -71,7 +71,7 @@ public record ReplicationSettings(
                     500 * MILLI,
                     2_048,
                     256 * 1024,
-                    512 * 1024,
+                    4 << 20,
                     32 << 20,
                     3_000 * MILLI,
                     4,

@@ -254,7 +254,9 @@ final class SimNode {
         for (PgId pg : cluster.log().newest().placementGroups().keySet()) {
             shard.execute(() ->
                     groups.moveReplica(
-                            pg, target.id(), outcome -> world.trace("%s on %s: %s", pg, id, outcome)));
+                            pg,
+                            target.id(),
+                            outcome -> world.trace("%s on %s: %s", pg, id, outcome)));
             if (world.random().chance(0.1)) {
                 shard.schedule(delayNanos, () -> groups.cancelMove(pg, "cancelled"));
             }

@@ -54,7 +54,7 @@ public final class ClusterCommand {
                             names = "--copy-rate-min",
                             paramLabel = "SIZE",
                             description =
-                                    "Bytes per second at which a node copies to others even under"
+                                    "Bytes per second and disk at which a node copies even under"
                                             + " heavy host I/O, for example 16MiB.")
                     @Nullable String copyMin,
             @Option(

@@ -71,11 +71,11 @@ public final class Progress {
         return line.toString();
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         return ByteSize.format(bytes >= 10 << 20 ? bytes >> 20 << 20 : bytes);
     }
 
-    private static String time(long seconds) {
+    static String time(long seconds) {
         return seconds >= 3600
                 ? String.format(Locale.ROOT, "%d h %02d min", seconds / 3600, seconds / 60 % 60)
                 : seconds >= 60

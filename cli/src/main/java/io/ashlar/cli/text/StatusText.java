@@ -55,6 +55,7 @@ public final class StatusText {
                                 .append(": ")
                                 .append(reason)
                                 .append('\n'));
+        text.append(copying(status.copying()));
         text.append("space     ")
                 .append(ByteSize.format(status.space().usedBytes()))
                 .append(" used of ")
@@ -82,6 +83,22 @@ public final class StatusText {
             text.append('\n').append(atAGlance(status.volumes()));
         }
         return text.toString();
+    }
+
+    private static String copying(ClusterSchemas.@Nullable Copying copying) {
+        if (copying == null) {
+            return "";
+        }
+        Long seconds = copying.secondsLeft();
+        String pace =
+                seconds == null
+                        ? "no rate measured yet"
+                        : "%s/s, about %s left"
+                                .formatted(
+                                        Progress.size(copying.bytesPerSecond()),
+                                        Progress.time(seconds));
+        return "copying   %s replicas, %s; %s\n"
+                .formatted(copying.replicas(), Progress.size(copying.bytesLeft()), pace);
     }
 
     /** All volumes if there are few, otherwise only the unhealthy ones. */

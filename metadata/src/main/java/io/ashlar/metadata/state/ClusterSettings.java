@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param movesPerNodeMax maximum concurrent catch-ups per node, as source or learner, that the
  *     control loop starts
  * @param rebalances whether data is rebalanced automatically, or only on request
- * @param copyBytesPerSecondMin catch-up rate that each node keeps up under any host load
+ * @param copyBytesPerSecondMin catch-up rate that each node keeps up under any host load, for each
+ *     of its devices
  * @param copyBytesPerSecondMax catch-up rate while hosts are idle
  * @param explicitAlua whether hosts may move volumes too (SET TARGET PORT GROUPS); the cluster
  *     always may

@@ -117,8 +117,7 @@ final class BalanceRound {
 
     private void start(Move move) {
         running.add(move);
-        groups.moveReplica(
-                move.pg(), move.to(), outcome -> ended.add(new Ended(move, outcome)));
+        groups.moveReplica(move.pg(), move.to(), outcome -> ended.add(new Ended(move, outcome)));
     }
 
     /** Waits up to a second for a move to end. Returns false if none is running. */

@@ -57,10 +57,7 @@ public final class DeviceBalancer implements AutoCloseable {
     private volatile List<DeviceId> blockedDrains = List.of();
 
     public DeviceBalancer(
-            ProcessId self,
-            Supplier<ControlState> view,
-            ReplicationNode groups,
-            Clock clock) {
+            ProcessId self, Supplier<ControlState> view, ReplicationNode groups, Clock clock) {
         this.self = self;
         this.view = view;
         this.groups = groups;

@@ -1,6 +1,5 @@
 package io.ashlar.node.services;
 
-import io.ashlar.metadata.state.Pool;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.replication.ScrubHistory;
 import io.ashlar.replication.ScrubStatus;
@@ -74,7 +74,9 @@ public final class ScrubProgress {
         Pool pool = state.pools().get(pg.pool());
         SortedMap<PgId, ScrubMark> marks = state.jobs().scrubs();
         PgId known = pg;
-        while (!marks.containsKey(known) && pool != null && known.index() >= pool.striping().initial()) {
+        while (!marks.containsKey(known)
+                && pool != null
+                && known.index() >= pool.striping().initial()) {
             known = known.parent();
         }
         return Optional.ofNullable(marks.get(known))

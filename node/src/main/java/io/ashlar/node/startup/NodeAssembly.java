@@ -1,5 +1,6 @@
 package io.ashlar.node.startup;
 
+import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.BootTimeClock;
@@ -57,6 +58,7 @@ import io.ashlar.node.recovery.StateBackups;
 import io.ashlar.node.services.ImportHost;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
+import io.ashlar.node.services.RebuildMeter;
 import io.ashlar.node.services.ScrubProgress;
 import io.ashlar.node.services.SnapshotScheduler;
 import io.ashlar.node.services.SocketBuffers;
@@ -379,8 +381,7 @@ public final class NodeAssembly implements AutoCloseable {
         DeviceBalancer balancer =
                 opened(
                         "device balancer",
-                        new DeviceBalancer(self, metadata::state, groups, clock)
-                                .start());
+                        new DeviceBalancer(self, metadata::state, groups, clock).start());
         health.add(() -> new LocalChecks(self.node()).deviceDrains(balancer.blockedDrains()));
 
         String target = "iqn.2026-11.io.ashlar:" + configuration.cluster();
@@ -398,6 +399,15 @@ public final class NodeAssembly implements AutoCloseable {
                                 configuration.metadataDirectory(),
                                 devices::working,
                                 System::currentTimeMillis));
+        RebuildMeter rebuilds =
+                new RebuildMeter(
+                        self.node(),
+                        metadata::state,
+                        devices::working,
+                        groups,
+                        clock,
+                        controlShard);
+        opened("rebuild meter", rebuilds.start()::run);
         startApi(
                 new Local(
                         self,
@@ -415,6 +425,7 @@ public final class NodeAssembly implements AutoCloseable {
                         keys,
                         configuration.limits().deviceNearlyFullPercent(),
                         usage,
+                        rebuilds,
                         metrics,
                         new ImportHost(
                                 volumes.service(), clock, controlShard, groups::areHostsWaiting),
@@ -652,6 +663,7 @@ public final class NodeAssembly implements AutoCloseable {
             KeyRing keyRing,
             int nearlyFullPercent,
             UsageRecorder usage,
+            RebuildMeter rebuilds,
             Metrics registry,
             ImportWriter importWriter,
             LocalHealth health,
@@ -767,6 +779,11 @@ public final class NodeAssembly implements AutoCloseable {
         @Override
         public Growth growth() {
             return usage.growth();
+        }
+
+        @Override
+        public Optional<ClusterSchemas.Copying> copying() {
+            return rebuilds.current();
         }
 
         @Override

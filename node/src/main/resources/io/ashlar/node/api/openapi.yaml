@@ -1895,6 +1895,17 @@ components:
         jobs: {type: [array, 'null'], items: {$ref: '#/components/schemas/Job'}}
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
         formats: {anyOf: [{$ref: '#/components/schemas/Formats'}, {type: 'null'}]}
+        copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
+    Copying:
+      type: object
+      description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
+      required: [replicas, bytes, bytesLeft, bytesPerSecond]
+      properties:
+        replicas: {type: integer, description: Replicas that are missing or incomplete}
+        bytes: {type: integer, format: int64, description: Their size}
+        bytesLeft: {type: integer, format: int64}
+        bytesPerSecond: {type: integer, format: int64, description: Over the last minute}
+        secondsLeft: {type: [integer, 'null'], format: int64, description: At that rate}
     Formats:
       type: object
       description: The active format version, and the versions of the formats that it stands for.
@@ -2064,6 +2075,7 @@ components:
         conditions: {type: [array, 'null'], items: {$ref: '#/components/schemas/Condition'}, description: Health conditions that only it can see}
         wallMillis: {type: [integer, 'null'], format: int64, description: 'Its clock, in milliseconds since 1970'}
         canVote: {type: [boolean, 'null'], description: Whether it votes in the control plane now}
+        copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
     HealthReport:
       type: object
       required: [status, conditions, mutes]

@@ -387,6 +387,11 @@ public class ApiFixture {
         }
 
         @Override
+        public Optional<ClusterSchemas.Copying> copying() {
+            return Optional.empty();
+        }
+
+        @Override
         public String metrics() {
             return "ashlar_test 1\n";
         }
@@ -441,6 +446,7 @@ public class ApiFixture {
                                 null,
                                 List.of(),
                                 System.currentTimeMillis(),
+                                null,
                                 null));
             }
         }

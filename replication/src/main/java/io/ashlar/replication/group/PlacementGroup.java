@@ -164,7 +164,8 @@ public final class PlacementGroup {
                 replica.lastSequence(),
                 replica.committed(),
                 active == null ? 0 : active.catchUps().count(),
-                active == null ? 0 : active.catchUps().bytesLeft());
+                active == null ? 0 : active.catchUps().bytesLeft(),
+                active == null ? 0 : active.catchUps().copiedBytes());
     }
 
     /** Empty unless this process is the serving primary. */

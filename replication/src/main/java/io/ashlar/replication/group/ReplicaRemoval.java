@@ -7,8 +7,8 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.group.backup.Follower;
-import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.device.ReplicaLocation;
+import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import org.slf4j.Logger;
@@ -45,8 +45,8 @@ final class ReplicaRemoval {
             Follower follower,
             ReplicaLocation location) {
         this.location = location;
-this.pg = group.id();
-this.group = group;
+        this.pg = group.id();
+        this.group = group;
         this.environment = environment;
         this.shard = shard;
         this.replica = replica;

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -68,14 +67,14 @@ public final class SplitOrder {
     }
 
     /**
-     * Records that a group is about to be opened, if it still {@link #mayOpen}. No
-     * earlier instance of it may be running.
+     * Records that a group is about to be opened, if it still {@link #mayOpen}. No earlier instance
+     * of it may be running.
      */
     public synchronized boolean beginOpening(PgId pg, Striping striping) {
         if (!mayOpen(pg, striping)) {
             return false;
         }
-groupCounts.put(pg, Math.min(lowestStoredCount(pg), striping.count()));
+        groupCounts.put(pg, Math.min(lowestStoredCount(pg), striping.count()));
         return true;
     }
 

@@ -142,7 +142,8 @@ public final class ClusterHandlers {
                 local.dataLinks().stream().map(LinkViews::dataLink).toList(),
                 local.conditions(),
                 System.currentTimeMillis(),
-                local.canVote());
+                local.canVote(),
+                local.copying().orElse(null));
     }
 
     private NodeSchemas.Device device(LocalDevice device, ControlState state) {
@@ -207,7 +208,8 @@ public final class ClusterHandlers {
                 HealthChecks.warnings(HealthChecks.report(survey)),
                 state.jobs().open().map(job -> JobHandlers.view(state, job)).toList(),
                 LinkViews.view(survey.lostLinks()),
-                UpgradeViews.formats(state));
+                UpgradeViews.formats(state),
+                CopyingViews.of(state, answers.values()));
     }
 
     List<NodeSchemas.Node> nodes() {

@@ -1,5 +1,6 @@
 package io.ashlar.node.api.local;
 
+import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
@@ -17,6 +18,7 @@ import io.ashlar.volume.VolumeMoves;
 import io.ashlar.volume.VolumeSnapshots;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -97,6 +99,9 @@ public interface LocalNode {
     LocalKeys keys();
 
     Growth growth();
+
+    /** What this node has yet to copy to learners, if anything. */
+    Optional<ClusterSchemas.Copying> copying();
 
     /** Health conditions that only this node can see. */
     List<Condition> conditions();

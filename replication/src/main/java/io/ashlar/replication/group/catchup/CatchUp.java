@@ -108,6 +108,11 @@ public final class CatchUp {
         return bytes;
     }
 
+    /** The bytes that the present learners have received as copies. */
+    public long copiedBytes() {
+        return learners.values().stream().mapToLong(learner -> learner.copiedBytes).sum();
+    }
+
     /**
      * Returns the sequence number up to which a learner has this term's entries, or 0 if the
      * process is not a learner.
@@ -318,7 +323,7 @@ public final class CatchUp {
         while (isCurrent(learner)
                 && !learner.copies.isEmpty()
                 && learner.backlogBytes() <= BACKLOG_BYTES_MAX
-                && learner.bytesInFlight < environment.settings().copyBytesInFlight()) {
+                && learner.bytesInFlight < charges.window(learner)) {
             BlockRange range = learner.copies.getFirst();
             if (!charges.reserve(learner, range.count() * Sizes.BLOCK_BYTES)) {
                 break;

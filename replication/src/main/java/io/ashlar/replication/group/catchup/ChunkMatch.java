@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.catchup;
 
+import io.ashlar.chunkstore.ChunkDigest;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
@@ -124,6 +125,10 @@ final class ChunkMatch {
             TreeMap<ChunkId, Long> digests, @Nullable ChunkId end, boolean endsPage) {
         if (!isWanted.getAsBoolean()) {
             return;
+        }
+        // A chunk that the learner lacks is copied without a digest, which would read it twice.
+        while (!digests.isEmpty() && digests.firstEntry().getValue() == ChunkDigest.OF_ZEROS) {
+            findings.compared(digests.pollFirstEntry().getKey(), true);
         }
         Map.Entry<ChunkId, Long> next = digests.pollFirstEntry();
         if (next == null) {

@@ -1,5 +1,6 @@
 package io.ashlar.replication.group.catchup;
 
+import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.shared.CopyBudget;
@@ -50,6 +51,16 @@ final class CopyCharges {
             environment.counters().throttled.increment();
         }
         return may;
+    }
+
+    /**
+     * The bytes that this group may have in flight to a learner. The learner's share is divided, so
+     * that one group cannot take it all and leave the other groups' disks unused.
+     */
+    long window(Learner learner) {
+        ReplicationSettings settings = environment.settings();
+        long fair = learner.copyBytesMax / Math.max(1, environment.copies().catchUps());
+        return Math.min(settings.copyBytesInFlight(), Math.max(2L * settings.copyBytes(), fair));
     }
 
     private boolean isUrgent(Learner learner) {

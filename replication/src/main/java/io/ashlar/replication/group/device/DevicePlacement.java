@@ -1,13 +1,13 @@
 package io.ashlar.replication.group.device;
 
-import io.ashlar.metadata.state.Pool;
-import io.ashlar.common.Striping;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
+import io.ashlar.common.Striping;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.metadata.state.Pool;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -74,7 +74,10 @@ public final class DevicePlacement {
         }
     }
 
-    /** Prepares a device for an open group, and records it. Returns false if that is not possible now. */
+    /**
+     * Prepares a device for an open group, and records it. Returns false if that is not possible
+     * now.
+     */
     boolean prepare(PgId pg, ChunkDevice device, ControlState view) {
         Pool pool = view.pools().get(pg.pool());
         boolean isOpen = pool != null && opener.open(pg, device, pool.striping());
@@ -99,8 +102,8 @@ public final class DevicePlacement {
     }
 
     /**
-     * Chooses a working device for a group. It prefers the device in the
-     * configuration, then one that has data of the group, then the least loaded one.
+     * Chooses a working device for a group. It prefers the device in the configuration, then one
+     * that has data of the group, then the least loaded one.
      *
      * @param member this node's membership, if any
      */
@@ -108,11 +111,11 @@ public final class DevicePlacement {
             PgId pg, @Nullable Member member, ControlState state) {
         List<ChunkDevice> working =
                 devices.stream().filter(device -> device.failure().isEmpty()).toList();
-return working.stream()
-                        .filter(device -> member != null && member.device().equals(device.id()))
-                        .findFirst()
-                        .or(() -> working.stream().filter(holders(pg)::contains).findFirst())
-                        .or(() -> leastLoaded(working, state.nodes().get(self)));
+        return working.stream()
+                .filter(device -> member != null && member.device().equals(device.id()))
+                .findFirst()
+                .or(() -> working.stream().filter(holders(pg)::contains).findFirst())
+                .or(() -> leastLoaded(working, state.nodes().get(self)));
     }
 
     /** Chooses a writable device for a group whose device is full. */

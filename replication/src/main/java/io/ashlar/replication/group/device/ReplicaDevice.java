@@ -1,8 +1,5 @@
 package io.ashlar.replication.group.device;
 
-import io.ashlar.chunkstore.WriteSampler;
-import io.ashlar.common.Payload;
-import java.util.Map;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.GroupContents;
@@ -11,15 +8,18 @@ import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.Space;
 import io.ashlar.chunkstore.StoreOp;
 import io.ashlar.chunkstore.WriteResult;
+import io.ashlar.chunkstore.WriteSampler;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.LayerSpan;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;

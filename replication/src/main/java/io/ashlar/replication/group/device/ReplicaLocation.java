@@ -113,7 +113,10 @@ public final class ReplicaLocation {
     public void placeAnew() {
         if (device.isQuiet()
                 && placement.holders(group.id()).stream().allMatch(ReplicaLocation::hasFailed)) {
-            placement.choose(group.id(), null, group.view()).filter(this::prepare).ifPresent(device::switchTo);
+            placement
+                    .choose(group.id(), null, group.view())
+                    .filter(this::prepare)
+                    .ifPresent(device::switchTo);
         }
     }
 
@@ -129,7 +132,9 @@ public final class ReplicaLocation {
             return false;
         }
         Optional<ChunkDevice> other =
-                placement.chooseInsteadOf(group.id(), device.current(), group.view()).filter(this::prepare);
+                placement
+                        .chooseInsteadOf(group.id(), device.current(), group.view())
+                        .filter(this::prepare);
         other.ifPresent(device::switchTo);
         return other.isPresent();
     }

@@ -18,6 +18,10 @@ import java.util.concurrent.atomic.LongAdder;
  * absence, or when the group cannot accept writes without them. Urgent copies count as in flight
  * but are not rate-limited.
  *
+ * <p>Chunks are striped over all devices, so the floor and the measures of host load are per
+ * device. While hosts leave the devices mostly unused, the rate rises quickly and tolerates more
+ * latency.
+ *
  * <p>Thread-safe. Each method is one short critical section, and the request counters are
  * lock-free. The caller supplies the time.
  */
@@ -25,7 +29,7 @@ public final class CopyBudget {
     /** Interval between rate adjustments. */
     static final long STEP_NANOS = 100_000_000L;
 
-    /** The number of outstanding host requests from which the node counts as busy. */
+    /** The number of outstanding host requests per device from which the node counts as busy. */
     static final int QUEUED_MIN = 64;
 
     /**
@@ -35,6 +39,19 @@ public final class CopyBudget {
     private static final double RISEN_TIMES = 1.5;
 
     private static final long RISEN_NANOS_MIN = 1_000_000L;
+
+    /**
+     * The load is light while host requests occupy each device for less than this part of the time.
+     */
+    private static final double LIGHT_LOAD = 0.1;
+
+    /** Under a light load these replace the two thresholds above: a single seek exceeds those. */
+    private static final double LIGHT_RISEN_TIMES = 3;
+
+    private static final long LIGHT_RISEN_NANOS_MIN = 5_000_000L;
+
+    /** The factor by which the rate rises in each step under a light load. */
+    private static final double LIGHT_GROWTH = 1.25;
 
     /** Hosts count as idle after this long without a request. */
     private static final long IDLE_NANOS = 500_000_000L;
@@ -76,8 +93,13 @@ public final class CopyBudget {
         private double bestBefore = Double.MAX_VALUE;
         private long bestNanos;
 
+        /** The sum of the latencies since the last step. */
+        long busyNanos() {
+            return endedNanos.sum() - endedNanosBefore;
+        }
+
         /** Whether latency is well above its recent minimum. False if there were no requests. */
-        boolean hasRisen(long nowNanos) {
+        boolean hasRisen(long nowNanos, boolean isLight) {
             long endedNow = ended.sum();
             long nanosNow = endedNanos.sum();
             long count = endedNow - endedBefore;
@@ -94,8 +116,10 @@ public final class CopyBudget {
                 bestNanos = nowNanos;
             }
             best = Math.min(best, smoothed);
-            return smoothed > RISEN_NANOS_MIN
-                    && smoothed > RISEN_TIMES * Math.min(best, bestBefore);
+            return smoothed > (isLight ? LIGHT_RISEN_NANOS_MIN : RISEN_NANOS_MIN)
+                    && smoothed
+                            > (isLight ? LIGHT_RISEN_TIMES : RISEN_TIMES)
+                                    * Math.min(best, bestBefore);
         }
     }
 
@@ -105,6 +129,8 @@ public final class CopyBudget {
     private final Latency writes = new Latency();
     private final Map<ProcessId, InFlight> inFlight = new TreeMap<>(CopyBudget::compare);
     private final Map<PgId, Long> catchUpSince = new TreeMap<>();
+    private int devices = 1;
+    private double load;
     private long floor;
     private long ceiling;
     private double rate;
@@ -131,9 +157,14 @@ public final class CopyBudget {
         return byNode != 0 ? byNode : Long.compare(one.incarnation(), other.incarnation());
     }
 
-    /** Changes the limits. */
-    public synchronized void limit(long newFloor, long newCeiling) {
-        floor = newFloor;
+    /**
+     * Changes the limits.
+     *
+     * @param deviceFloor the floor for each device
+     */
+    public synchronized void limit(long deviceFloor, long newCeiling, int deviceCount) {
+        devices = Math.max(1, deviceCount);
+        floor = Math.min(newCeiling, deviceFloor * devices);
         ceiling = newCeiling;
         rate = Math.clamp(rate, floor, ceiling);
     }
@@ -173,6 +204,8 @@ public final class CopyBudget {
             return;
         }
         refill(nowNanos);
+        double busy = (double) (reads.busyNanos() + writes.busyNanos()) / (nowNanos - stepNanos);
+        load = Math.max(busy, load + (busy - load) / SMOOTHING);
         stepNanos = nowNanos;
         long endedNow = reads.ended.sum() + writes.ended.sum() + dropped.sum();
         long waiting = begun.sum() - endedNow;
@@ -183,13 +216,16 @@ public final class CopyBudget {
             busyNanos = nowNanos;
         }
         boolean isIdle = nowNanos - busyNanos > IDLE_NANOS;
-        boolean hasRisen = reads.hasRisen(nowNanos) | writes.hasRisen(nowNanos);
+        boolean isLight = load < LIGHT_LOAD * devices && waiting <= devices;
+        boolean hasRisen = reads.hasRisen(nowNanos, isLight) | writes.hasRisen(nowNanos, isLight);
         if (isIdle) {
             rate = ceiling;
-        } else if (wasIdle) {
+        } else if (wasIdle && !isLight) {
             rate = floor;
-        } else if (hasRisen || waiting >= QUEUED_MIN) {
+        } else if (hasRisen || waiting >= (long) QUEUED_MIN * devices) {
             rate = Math.max(floor, rate / 2);
+        } else if (isLight) {
+            rate = Math.min(ceiling, rate * LIGHT_GROWTH);
         } else {
             rate = Math.min(ceiling, rate + (double) floor / STEPS_UP);
         }
@@ -253,21 +289,27 @@ public final class CopyBudget {
     // ---- learners
 
     /**
-     * Whether a group may start a catch-up. While host I/O is waiting, groups catch up one at a
-     * time: each learner adds a replica to every write, so concurrent catch-ups cost more than
-     * sequential ones. A group excludes others for at most a minute, since only its own disk may be
-     * slow.
+     * Whether a group may start a catch-up. While host I/O is waiting, one group per device catches
+     * up at a time: each learner adds a replica to every write, so concurrent catch-ups cost more
+     * than sequential ones. A group excludes others for at most a minute, since only its own disk
+     * may be slow.
      */
     public synchronized boolean mayStartCatchUp(PgId pg, long nowNanos) {
         if (!yields()) {
             return true;
         }
+        int others = 0;
         for (Map.Entry<PgId, Long> other : catchUpSince.entrySet()) {
             if (!other.getKey().equals(pg) && nowNanos - other.getValue() < EXCLUSIVE_NANOS) {
-                return false;
+                others++;
             }
         }
-        return true;
+        return others < devices;
+    }
+
+    /** The number of groups that have learners. */
+    public synchronized int catchUps() {
+        return catchUpSince.size();
     }
 
     /** Records whether a group has learners. Must be called whenever that may have changed. */

@@ -2,6 +2,7 @@ package io.ashlar.replication.group.shared;
 
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * the primaries that it has to catch up from. Thread-safe.
  */
 public final class LearnShare {
+    /** The total grows with the node's devices, from this many on. */
+    private static final int DEVICES_PER_TOTAL = 4;
+
     private final NodeId self;
     private final long bytesMax;
 
@@ -40,6 +44,8 @@ public final class LearnShare {
             }
             sources = Math.max(1, primaries.size());
         }
-        return bytesMax / sources;
+        NodeRecord node = state.nodes().get(self);
+        int devices = Math.max(DEVICES_PER_TOTAL, node == null ? 0 : node.deviceBytes().size());
+        return bytesMax * devices / DEVICES_PER_TOTAL / sources;
     }
 }

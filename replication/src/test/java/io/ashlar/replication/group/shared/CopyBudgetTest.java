@@ -161,11 +161,39 @@ class CopyBudgetTest {
         assertThat(budget.mayStartCatchUp(second, now)).as("the first takes long").isTrue();
     }
 
+    /** A few requests that each wait for one more seek are no reason to leave a disk unused. */
+    @Test
+    void aLightLoadLeavesTheFullRate() {
+        budget.limit(FLOOR, MOST, 12);
+        run(5 * SECOND, 5, 8 * MILLI);
+        run(5 * SECOND, 5, 20 * MILLI);
+        assertThat(budget.bytesPerSecond()).isEqualTo(MOST);
+        run(3 * SECOND, 1, 100 * MILLI);
+        assertThat(budget.yields()).as("but long delays are").isTrue();
+    }
+
+    @Test
+    void theFloorTheQueueAndTheCatchUpsArePerDevice() {
+        budget.limit(FLOOR, MOST, 12);
+        for (int i = 0; i < 2 * CopyBudget.QUEUED_MIN; i++) {
+            budget.requestBegan();
+        }
+        run(10 * SECOND, 200, 2 * MILLI);
+        assertThat(budget.bytesPerSecond()).isGreaterThan(100 * FLOOR);
+        run(3 * SECOND, 200, 10 * MILLI);
+        assertThat(budget.bytesPerSecond()).isEqualTo(12 * FLOOR);
+        for (int i = 0; i < 12; i++) {
+            assertThat(budget.mayStartCatchUp(new PgId(1, i), now)).isTrue();
+            budget.setHasLearners(new PgId(1, i), true, now);
+        }
+        assertThat(budget.mayStartCatchUp(new PgId(1, 12), now)).isFalse();
+    }
+
     /** An operator's other limits hold at once. */
     @Test
     void limitsChangeWhileItRuns() {
         run(2 * SECOND, 0, 0);
-        budget.limit(MIB, 2 * MIB);
+        budget.limit(MIB, 2 * MIB, 1);
         run(SECOND, 0, 0);
         assertThat(run(10 * SECOND, 0, 0)).isBetween(18 * MIB, 22 * MIB);
     }
