@@ -127,6 +127,8 @@ public record PgRules(Set<Rule> off) {
          * A moved replica is deleted from its former device only after the reads in flight there.
          */
         MOVE_AFTER_READS,
+        /** A node splits a group's stale replicas too, since a child may be a member with one. */
+        SPLIT_STALE_REPLICAS,
         /** A block that no member has intact is marked as lost on learners too. */
         KEEP_LOST,
         /**

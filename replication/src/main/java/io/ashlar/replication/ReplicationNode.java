@@ -547,10 +547,12 @@ public final class ReplicationNode implements BlockGroups {
 
     /** Splits the replica if its pool has been split since it was stored, and then loads it. */
     private void open(int number, PgId pg, SplitDevice device, Striping striping, Runnable load) {
+        List<SplitDevice> others =
+                environment.rules().has(Rule.SPLIT_STALE_REPLICAS) ? devices : List.of();
         new SplitAll(pg, striping, loader, placement::noteStored)
                 .open(
                         device,
-                        devices,
+                        others,
                         isOpen -> {
                             if (isOpen) {
                                 load.run();

@@ -683,6 +683,11 @@ public final class NodeAssembly implements AutoCloseable {
         }
 
         @Override
+        public List<ChunkDevice> replicaDevices() {
+            return groups.devices();
+        }
+
+        @Override
         public DeviceId replace(DeviceId failed) {
             ChunkDevice device = deviceSet.replace(failed);
             add(device);

@@ -6,6 +6,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
@@ -240,6 +241,11 @@ public class ApiFixture {
 
         @Override
         public List<LocalDevice> devices() {
+            return List.of();
+        }
+
+        @Override
+        public List<ChunkDevice> replicaDevices() {
             return List.of();
         }
 

@@ -2,6 +2,7 @@ package io.ashlar.node.api.local;
 
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -54,6 +55,9 @@ public interface LocalNode {
     List<AssociationId> associations(HostProtocol protocol);
 
     List<LocalDevice> devices();
+
+    /** The working devices as the groups see them, each with its own chunks after a split. */
+    List<ChunkDevice> replicaDevices();
 
     /**
      * Replaces a failed device with an empty one, and returns the new id.

@@ -80,9 +80,8 @@ public final class DigestHandler {
     private List<ChunkDevice> devicesOf(PgId pg) {
         PgConfig config = control.newest().placementGroups().get(pg);
         Member member = config == null ? null : config.members().get(local.self().node());
-        return local.devices().stream()
+        return local.replicaDevices().stream()
                 .filter(device -> member == null || member.device().equals(device.id()))
-                .flatMap(device -> device.device().stream())
                 .toList();
     }
 
