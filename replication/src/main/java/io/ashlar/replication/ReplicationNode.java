@@ -31,6 +31,7 @@ import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.group.shared.LearnShare;
 import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
+import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.lease.Leases;
@@ -210,6 +211,7 @@ public final class ReplicationNode implements BlockGroups {
                         budget(metadata.state().settings()),
                         new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
                         new ReconcileBudget(settings.reconcileBytes()),
+                        new VolumeChanges.Cache(),
                         clock.nanos(),
                         fatal);
         this.views = new ControlState[shards.size()];

@@ -23,10 +23,11 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,10 @@ public final class Reclaim implements MaintenanceTask {
     private final RangeLock gate;
 
     /** Volumes waiting to be scanned. */
-    private final Set<VolumeId> due = new LinkedHashSet<>();
+    private final NavigableSet<VolumeId> due = new TreeSet<>();
 
     private @Nullable VolumeId volume;
+    private VolumeId last = new VolumeId(Long.MAX_VALUE);
 
     /** Cached readers of one volume, and the volume table they were computed from. */
     private List<List<LayerSpan>> readers = List.of();
@@ -87,17 +89,7 @@ public final class Reclaim implements MaintenanceTask {
         if (former.recovery().isOpen() && !group.view().recovery().isOpen()) {
             onServing();
         }
-        if (former.volumes() == group.view().volumes()) {
-            return;
-        }
-        for (VolumeRecord each : group.view().volumes().values()) {
-            VolumeRecord before = former.volumes().get(each.id());
-            if (before != null
-                    && !before.layers().equals(each.layers())
-                    && !each.layers().areOnlyFrozenSince(before.layers())) {
-                due.add(each.id());
-            }
-        }
+        due.addAll(group.changesSince(former).relayered());
         next();
     }
 
@@ -121,21 +113,41 @@ public final class Reclaim implements MaintenanceTask {
             return; // the recovered state may not list every reader
         }
         while (volume == null && !due.isEmpty() && primary.isServing()) {
-            VolumeId first = due.iterator().next();
+            // In turns, so that a volume that keeps changing does not starve the others.
+            VolumeId first = Objects.requireNonNullElse(due.higher(last), due.first());
             due.remove(first);
+            last = first;
             VolumeRecord record = group.view().volumes().get(first);
             if (record != null && isLayered(record)) {
                 volume = first;
-                new ChunkWalk(
-                                group,
-                                replica,
-                                first,
-                                primary::isServing, // the next term starts over
-                                (index, then) -> visit(first, index, then),
-                                this::end)
-                        .begin();
+                replica.device()
+                        .chunks(
+                                group.id(),
+                                ChunkId.before(first, 0),
+                                1,
+                                group.shard(),
+                                found -> scan(first, found));
             }
         }
+    }
+
+    /**
+     * @param found the group's first chunk of this volume or a later one
+     */
+    private void scan(VolumeId id, List<ChunkId> found) {
+        if (found.isEmpty() || !found.getFirst().volume().equals(id)) {
+            (found.isEmpty() ? due.tailSet(id) : due.subSet(id, found.getFirst().volume())).clear();
+            end();
+            return;
+        }
+        new ChunkWalk(
+                        group,
+                        replica,
+                        id,
+                        primary::isServing, // the next term starts over
+                        (index, then) -> visit(id, index, then),
+                        this::end)
+                .begin();
     }
 
     private void end() {

@@ -7,18 +7,22 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.VolumeChanges;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Frees a group's chunks of volumes that were deleted or moved to another pool. Owned by the
@@ -33,6 +37,12 @@ public final class Sweep implements MaintenanceTask {
     private final Replica replica;
     private final RangeLock gate;
 
+    /** The volumes whose chunks are to be checked, unless all are. */
+    private final NavigableSet<VolumeId> due = new TreeSet<>();
+
+    private boolean isAllDue;
+    private boolean isRunning;
+
     public Sweep(PrimaryTerm primary, GroupContext group, Replica replica, RangeLock gate) {
         this.pg = group.id();
         this.primary = primary;
@@ -44,61 +54,108 @@ public final class Sweep implements MaintenanceTask {
     /** Trims such chunks with ordinary log entries. */
     @Override
     public void onServing() {
-        after(Optional.empty());
+        isAllDue = true;
+        next();
     }
 
-    /** Sweeps again when a volume may have been removed. */
     @Override
     public void onView(ControlState former) {
-        ControlState newer = group.view();
-        boolean haveGone =
-                newer.volumes().size() < former.volumes().size()
-                        || newer.nextVolumeId() != former.nextVolumeId()
-                        || haveMoved(former, newer)
-                        || former.recovery().isOpen() != newer.recovery().isOpen();
-        if (haveGone && primary.isServing()) {
-            after(Optional.empty());
-        }
+        VolumeChanges changes = group.changesSince(former);
+        isAllDue |=
+                changes.isIncomplete()
+                        || former.recovery().isOpen() != group.view().recovery().isOpen();
+        due.addAll(changes.departed());
+        next();
     }
 
-    /** Whether a pool move has completed or been aborted. */
-    private static boolean haveMoved(ControlState former, ControlState newer) {
-        return (newer.jobs() != former.jobs() || newer.volumes() != former.volumes())
-                && !PoolMoves.inProgress(newer).containsAll(PoolMoves.inProgress(former));
-    }
-
-    private void after(Optional<ChunkId> after) {
-        if (primary.isClosed() || group.view().recovery().isOpen()) {
+    private void next() {
+        if (isRunning || !isAllowed()) {
             return;
         }
+        if (isAllDue) {
+            isAllDue = false;
+            due.clear();
+            isRunning = true;
+            list(Optional.empty(), null);
+        } else if (!due.isEmpty()) {
+            VolumeId volume = due.removeFirst();
+            isRunning = true;
+            // The device does not list the chunks of writes that it has not stored yet.
+            List<ChunkId> pending =
+                    primary.uncommittedRanges().stream()
+                            .map(BlockRange::chunk)
+                            .filter(chunk ->
+                                    chunk.volume().equals(volume) && group.isForeign(volume))
+                            .distinct()
+                            .toList();
+            trim(pending, () -> list(ChunkId.before(volume, 0), volume));
+        }
+    }
+
+    private boolean isAllowed() {
+        return primary.isServing() && !group.view().recovery().isOpen();
+    }
+
+    /**
+     * @param only the volume whose chunks end the pass; null to list the whole group
+     */
+    private void list(Optional<ChunkId> after, @Nullable VolumeId only) {
+        // Most groups have nothing of a small volume, which one chunk shows.
+        int size = only != null && after.equals(ChunkId.before(only, 0)) ? 1 : PAGE;
         replica.device()
                 .chunks(
                         pg,
                         after,
-                        PAGE,
+                        size,
                         group.shard(),
                         chunks -> {
-                            if (!primary.isServing()) {
-                                return;
-                            }
-                            List<ChunkId> foreign =
+                            boolean hasMore =
+                                    chunks.size() == size
+                                            && (only == null
+                                                    || chunks.getLast().volume().equals(only));
+                            trim(
                                     chunks.stream()
                                             .filter(chunk -> group.isForeign(chunk.volume()))
-                                            .toList();
-                            if (!foreign.isEmpty()) {
-                                // A just-flattened clone may still be reading from its origin.
-                                primary.afterReads(() -> trim(foreign));
-                            }
-                            if (chunks.size() == PAGE) {
-                                after(Optional.of(chunks.getLast()));
-                            }
+                                            .toList(),
+                                    () -> {
+                                        if (hasMore && isAllowed()) {
+                                            list(Optional.of(chunks.getLast()), only);
+                                        } else {
+                                            isRunning = false;
+                                            next();
+                                        }
+                                    });
                         });
     }
 
-    private void trim(List<ChunkId> foreign) {
-        for (ChunkId chunk : foreign) {
-            trimWhole(chunk, () -> group.isForeign(chunk.volume()), _ -> {});
+    /** Continues when the trims are committed, so that a large volume does not flood the log. */
+    private void trim(List<ChunkId> foreign, Runnable then) {
+        if (foreign.isEmpty() || !isAllowed()) {
+            then.run();
+            return;
         }
+        int[] left = {foreign.size()};
+        Runnable onTrimmed =
+                () -> {
+                    if (--left[0] == 0) {
+                        then.run();
+                    }
+                };
+        // A just-flattened clone may still be reading from its origin.
+        primary.afterReads(() -> foreign.forEach(chunk -> trimIfForeign(chunk, onTrimmed)));
+    }
+
+    private void trimIfForeign(ChunkId chunk, Runnable then) {
+        trimWhole(
+                chunk,
+                () -> {
+                    boolean isForeign = group.isForeign(chunk.volume());
+                    if (!isForeign) {
+                        then.run();
+                    }
+                    return isForeign;
+                },
+                _ -> then.run());
     }
 
     /**

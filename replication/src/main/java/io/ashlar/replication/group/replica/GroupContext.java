@@ -21,6 +21,7 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.group.shared.VolumeChanges;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,11 @@ public final class GroupContext {
     /** Installs a newer view. */
     public void onView(ControlState newer) {
         view = newer;
+    }
+
+    /** What has changed in the volumes between an earlier view and this one. */
+    public VolumeChanges changesSince(ControlState former) {
+        return environment.volumeChanges().between(shard, former, view);
     }
 
     /** Leaves the group because the local replica can no longer be maintained. */

@@ -46,6 +46,7 @@ public record GroupEnvironment(
         CopyBudget copies,
         LearnShare learnShare,
         ReconcileBudget reconciles,
+        VolumeChanges.Cache volumeChanges,
         long startedNanos,
         Consumer<String> fatal) {
     /**
