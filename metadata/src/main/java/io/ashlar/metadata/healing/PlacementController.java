@@ -7,7 +7,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.healing.HealingRules.Rule;
 import io.ashlar.metadata.planning.Links;
-import io.ashlar.metadata.planning.Planner;
+import io.ashlar.metadata.planning.PoolPlans;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
@@ -48,6 +48,7 @@ public final class PlacementController {
 
     private final HealingRules rules;
     private final Predicate<NodeId> votes;
+    private final PoolPlans plans = new PoolPlans();
     private final Downtime silence = new Downtime();
     private final ReturningNodes returns = new ReturningNodes();
     private final CopyPointTimes copyPoints = new CopyPointTimes();
@@ -106,7 +107,7 @@ public final class PlacementController {
             Optional<Command> change = changes.next(pool);
             change.ifPresent(commands::add);
             if (!(change.orElse(null) instanceof Command.SplitPool)) { // smaller groups move less
-                Planner.retarget(state, pool, situation.leaving(), situation.silent(), links)
+                plans.retarget(state, pool, situation.leaving(), situation.silent(), links)
                         .forEach(moves::take);
             }
         }

@@ -8,11 +8,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The broken or slow links between live nodes, the slow nodes, and the nodes that therefore yield
@@ -161,6 +163,19 @@ public final class Links {
             }
         }
         return count;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Links links
+                && lost.equals(links.lost)
+                && missing.equals(links.missing)
+                && slow.equals(links.slow);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(lost, missing, slow);
     }
 
     @Override

@@ -14,11 +14,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Decides where placement groups go (docs/protocol.md, "Placement"). Pure: its result is proposed
@@ -217,49 +219,49 @@ public final class Planner {
     }
 
     private static void evenOut(List<SortedSet<NodeId>> targets, List<NodeId> primaries) {
-        TreeMap<NodeId, Integer> leads = new TreeMap<>();
-        primaries.forEach(node -> leads.merge(node, 1, Integer::sum));
-        for (SortedSet<NodeId> nodes : targets) {
-            nodes.forEach(node -> leads.putIfAbsent(node, 0));
+        TreeMap<NodeId, TreeSet<Integer>> led = new TreeMap<>();
+        for (int group = 0; group < targets.size(); group++) {
+            targets.get(group).forEach(node -> led.computeIfAbsent(node, _ -> new TreeSet<>()));
+            led.computeIfAbsent(primaries.get(group), _ -> new TreeSet<>()).add(group);
         }
-        while (handOn(targets, primaries, leads)) {
+        while (handOn(targets, primaries, led)) {
             // each iteration lowers the sum of the squared loads, so this terminates
         }
     }
 
-    /** Moves one primary role along a chain to a node that has at least two fewer. */
+    /**
+     * Moves one primary role along a chain to a node that has at least two fewer.
+     *
+     * @param led the groups of which each node is the primary
+     */
     private static boolean handOn(
             List<SortedSet<NodeId>> targets,
             List<NodeId> primaries,
-            TreeMap<NodeId, Integer> leads) {
-        int fewest = Collections.min(leads.values());
-        for (NodeId from : leads.keySet()) {
-            if (leads.getOrDefault(from, 0) < fewest + 2) {
-                continue;
-            }
+            TreeMap<NodeId, TreeSet<Integer>> led) {
+        Function<NodeId, TreeSet<Integer>> groupsOf = node -> Objects.requireNonNull(led.get(node));
+        int fewest = led.values().stream().mapToInt(TreeSet::size).min().orElse(0);
+        for (NodeId from : led.keySet()) {
+            int goal = groupsOf.apply(from).size() - 2;
             // Breadth-first search over "is primary of a group that has the other as a target".
             TreeMap<NodeId, Integer> groupThatReached = new TreeMap<>();
             List<NodeId> reached = new ArrayList<>(List.of(from));
-            for (int next = 0; next < reached.size(); next++) {
-                NodeId at = reached.get(next);
-                if (leads.getOrDefault(at, 0) <= leads.getOrDefault(from, 0) - 2) {
-                    for (NodeId node = at; !node.equals(from); ) {
-                        int group = groupThatReached.getOrDefault(node, 0);
-                        NodeId before = primaries.set(group, node);
-                        node = before;
-                    }
-                    leads.merge(from, -1, Integer::sum);
-                    leads.merge(at, 1, Integer::sum);
-                    return true;
-                }
-                for (int group = 0; group < targets.size(); group++) {
-                    if (primaries.get(group).equals(at)) {
-                        for (NodeId to : targets.get(group)) {
-                            if (!to.equals(from) && !groupThatReached.containsKey(to)) {
-                                groupThatReached.put(to, group);
-                                reached.add(to);
-                            }
+            for (int next = 0; goal >= fewest && next < reached.size(); next++) {
+                for (int group : groupsOf.apply(reached.get(next))) {
+                    for (NodeId to : targets.get(group)) {
+                        if (to.equals(from) || groupThatReached.putIfAbsent(to, group) != null) {
+                            continue;
                         }
+                        if (groupsOf.apply(to).size() > goal) {
+                            reached.add(to);
+                            continue;
+                        }
+                        for (NodeId node = to; !node.equals(from); ) {
+                            int moved = groupThatReached.getOrDefault(node, 0);
+                            groupsOf.apply(node).add(moved);
+                            node = primaries.set(moved, node);
+                            groupsOf.apply(node).remove(moved);
+                        }
+                        return true;
                     }
                 }
             }

@@ -1,0 +1,44 @@
+package io.ashlar.node.devices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A rack with the default pool uses its disks without an operator, and grows with few moves. */
+final class RackBalanceTest {
+    private static final double USABLE_MIN = 0.9;
+    private static final double MOVES_MAX = 1.2;
+
+    @ParameterizedTest(name = "{0} nodes, then {1} more")
+    @CsvSource({"12, 1", "12, 12", "60, 3"})
+    void mostOfTheRawSpaceIsUsableAndGrowthMovesLittle(int nodes, int added) {
+        ModelRack rack = new ModelRack(nodes);
+        double before = rack.usableShare();
+        int groups = rack.pool().pgCount();
+        assertThat(before).isGreaterThanOrEqualTo(USABLE_MIN);
+        assertThat(groups * rack.pool().replicas())
+                .isLessThanOrEqualTo(100 * nodes * ModelRack.DISKS);
+
+        double raw = rack.rawBytes();
+        rack.addNodes(added);
+        double moved = rack.settle() / (1 - raw / rack.rawBytes());
+        double after = rack.usableShare();
+        System.out.printf(
+                "%d nodes: %d groups, %.1f %% usable; with %d more: %d groups, %.1f %% usable, %.2f times the least moved%n",
+                nodes, groups, 100 * before, added, rack.pool().pgCount(), 100 * after, moved);
+        assertThat(after).isGreaterThanOrEqualTo(USABLE_MIN);
+        assertThat(moved).isLessThanOrEqualTo(MOVES_MAX);
+    }
+
+    @ParameterizedTest(name = "to {0} replicas")
+    @CsvSource({"2, 0", "4, 1"})
+    void aChangeOfReplicasCopiesLittleMoreThanTheNewOnes(int replicas, int copiesPerGroup) {
+        ModelRack rack = new ModelRack(12);
+        rack.setReplicas(replicas);
+        assertThat(rack.settle() * replicas)
+                .isBetween((double) copiesPerGroup, copiesPerGroup + 0.1);
+        assertThat(rack.memberCounts()).containsOnly(replicas);
+        assertThat(rack.pool().inSyncMin()).isEqualTo(replicas - 1);
+    }
+}
