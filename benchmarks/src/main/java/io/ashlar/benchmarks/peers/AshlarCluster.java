@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -229,10 +230,45 @@ final class AshlarCluster {
                     return metric(LEARNERS, NODES - 1) > learners;
                 });
         long begun = System.nanoTime();
-        int total = groups().path("total").asInt();
-        await("all groups are healthy", () -> groups().path("healthy").asInt() == total);
+        awaitHealthy();
         Duration duration = Duration.ofNanos(System.nanoTime() - begun);
         return new Rebuild(metric(COPIED, NODES - 1) - copied, duration);
+    }
+
+    /** Stops the last node, and returns the time from its start until all groups are healthy. */
+    Duration restartNode() {
+        place.run(STOP_LIMIT, onLastNode("stop-node"));
+        await("no group is healthy", () -> groups().path("healthy").asInt() == 0);
+        long begun = System.nanoTime();
+        place.run(START_LIMIT, onLastNode("start-node"));
+        awaitHealthy();
+        return Duration.ofNanos(System.nanoTime() - begun);
+    }
+
+    void awaitHealthy() {
+        int total = groupCount();
+        await("all groups are healthy", () -> groups().path("healthy").asInt() == total);
+    }
+
+    int groupCount() {
+        return groups().path("total").asInt();
+    }
+
+    void split(String pool, int groups) {
+        request("PUT", "/v1/pools/" + pool + "/settings", Map.of("placementGroups", groups));
+    }
+
+    void createPool(String name, int groups) {
+        request("POST", "/v1/pools", Map.of("name", name, "placementGroups", groups));
+    }
+
+    /** The size of the first node's largest backup of the control state. */
+    long stateBytes() {
+        try (Stream<Path> files = Files.list(directory.resolve("node1/data/control-state"))) {
+            return files.mapToLong(file -> file.toFile().length()).max().orElse(0);
+        } catch (IOException e) {
+            throw new BenchmarkException("the control state has no backup: " + e);
+        }
     }
 
     /** Empties a data directory, and confirms as an operator does that it is a new disk. */
