@@ -5,6 +5,7 @@
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
   (:require [ashlar.chaos.calls :as calls]
             [ashlar.chaos.checker.admin :as admin]
+            [ashlar.chaos.checker.durability :as durability]
             [ashlar.chaos.checker.handover :as handover]
             [ashlar.chaos.checker.logs :as logs]
             [ashlar.chaos.checker.progress :as progress]
@@ -20,6 +21,8 @@
 
 (def ^:private progress-timeout-seconds 60)
 (def ^:private analysis-timeout-seconds 300)
+(def long-pause-seconds 5)
+(def ^:private attempts-shown 8)
 
 (defn- bounded
   "The result of an analysis, or :unknown if it throws or takes too long."
@@ -63,27 +66,29 @@
 
 (defn- history-analyses
   "Pairs of a checker's name and its analysis, for the workloads that ran."
-  [all-calls]
+  [all-calls faults]
   (let [{transfers :transfer snapshots :snapshot administration :admin handovers :handover :as workloads}
         (group-by calls/workload all-calls)
-        registers (concat (:register workloads) snapshots)]
+        registers (concat (:register workloads) snapshots (:large workloads))]
     (cond-> []
       (seq registers) (conj [:linearizable #(register/check-linearizable registers)]
                             [:stale-writes #(register/check-stale-writes registers)])
+      (:cached workloads) (conj [:durability #(durability/check (:cached workloads) faults)])
       transfers (conj [:transfers #(transfer/check transfers)])
       snapshots (conj [:snapshots #(snapshot/check snapshots)])
       administration (conj [:administration #(admin/check administration)])
       handovers (conj [:handovers #(handover/check handovers)]))))
 
 (defn check
-  "{:valid? true, false or :unknown, :checkers {name result}, :operations [...], :pauses {kind ...}}"
+  "{:valid? true, false or :unknown, :checkers {name result}, :operations [...], :pauses {kind ...},
+  :longest-pause seconds, :long-pauses [...]}. The last two count pauses with a majority."
   [{:keys [history options] :as run}]
   (let [all-calls (calls/pair history)
         faults (calls/faults history)
         all-waits (waits/of all-calls)
         progress-limit (or (:progress-timeout-seconds options) progress-timeout-seconds)
         analysis-limit (or (:analysis-timeout-seconds options) analysis-timeout-seconds)
-        analyses (conj (history-analyses all-calls)
+        analyses (conj (history-analyses all-calls faults)
                        [:client-errors #(check-errors all-calls (:violations run))]
                        [:progress #(progress/check all-calls all-waits faults progress-limit)]
                        [:replicas #(replicas/check (:replicas run))]
@@ -95,7 +100,9 @@
     {:valid? (verdict/combine (map :valid? (vals checkers)))
      :checkers checkers
      :operations (operation-counts all-calls)
-     :pauses (waits/pauses all-waits faults)}))
+     :pauses (waits/pauses all-waits faults)
+     :longest-pause (waits/longest-pause all-waits faults)
+     :long-pauses (waits/long-pauses all-waits faults long-pause-seconds)}))
 
 (defn- pause-text [seconds]
   (if seconds (format "%.2f s" seconds) "-"))
@@ -106,6 +113,19 @@
   (cons ["fault" "count" "alone" "with a majority" "any"]
         (for [[kind pause] (:pauses results)]
           (into [(name kind) (str (:count pause))] (map (comp pause-text pause)) [:alone :with-majority :any]))))
+
+(defn long-pause-table
+  "Rows of text; the first is the heading."
+  [results]
+  (cons ["at" "pause" "call" "faults, with their start relative to the pause" "failed attempts"]
+        (for [{:keys [at seconds workload protocol f faults attempts]} (:long-pauses results)]
+          [(format "%.0f s" at)
+           (pause-text seconds)
+           (str/join " " (map name (remove nil? [workload f protocol])))
+           (str/join ", " (for [{:keys [kind nodes offset]} faults]
+                            (format "%s %s at %+.1f s" (name kind) (str/join "," nodes) offset)))
+           (str/join "; " (for [{:keys [path reason millis]} (take-last attempts-shown attempts)]
+                            (format "%.1f s, path %d: %s" (/ millis 1e3) path reason)))])))
 
 (defn operation-totals [results]
   (let [[ok fail info] (for [outcome [:ok :fail :info]] (reduce + (map outcome (:operations results))))]
@@ -134,6 +154,11 @@
    (when (seq (:pauses results))
      (concat ["longest pause of block I/O:"]
              (map #(apply format "  %-18s %5s %9s %16s %9s" %) (pause-table results))
+             [""]))
+   (when (seq (:long-pauses results))
+     (concat [(format "pauses over %d s with a majority:" long-pause-seconds)]
+             (map #(str/trimr (apply format "  %6s %8s  %-24s %s%n%19s%s" (concat (pop %) ["" (peek %)])))
+                  (long-pause-table results))
              [""]))
    (mapcat (fn [[id result]]
              (cons (format "%-15s %-8s %s" (name id) (verdict/label (:valid? result)) (:summary result))

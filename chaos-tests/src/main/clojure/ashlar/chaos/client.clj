@@ -7,7 +7,8 @@
             [ashlar.chaos.scratch :as scratch]
             [clojure.string :as str])
   (:import (io.ashlar.systemtests.iscsi IscsiSession ScsiCommand ScsiResult SessionOptions)
-           (io.ashlar.systemtests.multipath HardError MultipathClient MultipathOptions)
+           (io.ashlar.systemtests.multipath FailedAttempts FailedAttempts$Failure HardError
+                                             MultipathClient MultipathOptions)
            (io.ashlar.systemtests.nvme NvmeError NvmeMultipath)
            (java.io IOException)
            (java.net ConnectException)
@@ -144,16 +145,36 @@
       hard? (assoc :hard-error? true)
       (and (instance? NvmeError e) (= nvme-invalid-namespace (NvmeError/.status e))) (assoc :unmapped? true))))
 
+(def ^:private attempts-min-millis 1000)
+
+(defn- explained
+  "Calls `f`, and adds the :attempts that failed to its completion, if they took long."
+  [f]
+  (FailedAttempts/begin)
+  (let [completion (f)
+        attempts (mapv (fn [^FailedAttempts$Failure attempt]
+                         {:path (inc (.path attempt)) :reason (.reason attempt) :millis (.endMillis attempt)})
+                       (FailedAttempts/ofLastCommand))]
+    (cond-> completion (< attempts-min-millis (:millis (peek attempts) 0)) (assoc :attempts attempts))))
+
 (defn read!
   "The completion's :value is what `decode` makes of the bytes."
   [host volume sector length decode]
-  (try
-    {:type :ok :value (decode (read-sectors host volume sector length))}
-    (catch IOException e (failure :fail e))))
+  (explained #(try
+                {:type :ok :value (decode (read-sectors host volume sector length))}
+                (catch IOException e (failure :fail e)))))
 
 (defn write! [host volume sector data]
+  (explained #(try
+                (write-sectors host volume sector data)
+                {:type :ok}
+                (catch IOException e (failure :info e)))))
+
+(defn flush!
+  "For iSCSI hosts."
+  [host volume]
   (try
-    (write-sectors host volume sector data)
+    (MultipathClient/.flush (get-in host [:units (:name volume)]))
     {:type :ok}
     (catch IOException e (failure :info e))))
 
@@ -161,14 +182,15 @@
   "For iSCSI hosts. After a retry, a miscompare may come from the command's own first attempt."
   [host volume sector expected data]
   (let [^MultipathClient unit (get-in host [:units (:name volume)])]
-    (try
-      (.execute unit (ScsiCommand/compareAndWrite (.lun unit) sector expected data sector-bytes))
-      {:type :ok}
-      (catch HardError e
-        (if (= scsi-miscompare (.asc (.result e)))
-          {:type (if (.wasRetried e) :info :fail) :error "miscompare"}
-          (failure :info e)))
-      (catch IOException e (failure :info e)))))
+    (explained
+     #(try
+        (.execute unit (ScsiCommand/compareAndWrite (.lun unit) sector expected data sector-bytes))
+        {:type :ok}
+        (catch HardError e
+          (if (= scsi-miscompare (.asc (.result e)))
+            {:type (if (.wasRetried e) :info :fail) :error "miscompare"}
+            (failure :info e)))
+        (catch IOException e (failure :info e))))))
 
 (defn request!
   "Sends a request to a random node, once. The completion of a success is `(success body)`."

@@ -7,6 +7,7 @@
     kind          more keys   inject!                                     undo!
     :kill                     SIGKILL                                     start
     :pause                    SIGSTOP                                     SIGCONT
+    :slow-node                SIGSTOP for 0.7 s of every second           stop doing that
     :restart                  graceful shutdown; returns after the exit   start
     :partition    :cuts       for each [from to], drop what one node      let it pass
                   :raft-only? sends to the other's listening ports, or
@@ -73,6 +74,11 @@
   "The answer to a GET from the first node that gives one, or nil."
   [cluster path]
   (some #(try-call cluster % :get path) (nodes cluster)))
+
+(defn names-slow-component?
+  "Whether health names a slow node, link or device."
+  [cluster]
+  (some #(str/ends-with? (:code %) "_SLOW") (:conditions (ask cluster "/v1/health"))))
 
 (defn healthy?
   "Whether every node sees all nodes up, and every placement group with all its replicas."

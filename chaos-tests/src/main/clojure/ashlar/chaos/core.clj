@@ -18,7 +18,9 @@
             [ashlar.chaos.replicas :as replicas]
             [ashlar.chaos.scratch :as scratch]
             [ashlar.chaos.workload.admin :as admin]
+            [ashlar.chaos.workload.cached :as cached]
             [ashlar.chaos.workload.handover :as handover]
+            [ashlar.chaos.workload.large :as large]
             [ashlar.chaos.workload.register :as register]
             [ashlar.chaos.workload.snapshot :as snapshot]
             [ashlar.chaos.workload.transfer :as transfer])
@@ -26,7 +28,7 @@
 
 (def workloads
   (array-map :register register/open :transfer transfer/open :snapshot snapshot/open
-             :admin admin/open :handover handover/open))
+             :admin admin/open :handover handover/open :large large/open :cached cached/open))
 
 (defn- process [{:keys [recorder]} workload host]
   (history/process recorder (merge {:workload workload} (some-> host client/attributes))))
@@ -116,7 +118,7 @@
     (throw (ex-info "the cluster is not healthy, so nothing was tested; see 'ashlar status'" {})))
   (let [env {:cluster cluster :say say :interrupted interrupted :stop (promise)
              :target (:target (cluster/ask cluster "/v1/status"))
-             :scratch (scratch/scratch cluster) :paths (paths/open cluster)
+             :scratch (scratch/scratch cluster say) :paths (paths/open cluster)
              :recorder (history/recorder) :hosts (atom []) :problems (atom []) :links (atom nil)}
         replicas (guarded env "run" #(exercise! env options))
         violations (guarded env "hosts" #(mapv str (mapcat client/disconnect @(:hosts env))))]

@@ -13,6 +13,7 @@
    :kill              {:primitive :kill :scope :one :seconds [0 8]}
    :kill-all          {:primitive :kill :scope :all :seconds [0 2]}
    :pause             {:primitive :pause :scope :one :seconds [1 10]}
+   :slow-node         {:primitive :slow-node :scope :one :seconds [15 30]}
    :restart           {:primitive :restart :scope :one :seconds [0 3]}
    :partition-node    {:primitive :partition :seconds [3 10]}
    :partition-link    {:primitive :partition :seconds [3 10]}
@@ -125,6 +126,11 @@
   "The nodes whose replicas may fall behind because of a fault."
   [{:keys [kind nodes]}]
   (if (#{:late-path :bit-flip :clock-jump :move :snapshot :delete} kind) #{} (set nodes)))
+
+(defn lost-caches
+  "The nodes that lose their page cache in a fault."
+  [{:keys [kind nodes]}]
+  (if (#{:power-loss :power-loss-all :replace-node} kind) (set nodes) #{}))
 
 (defn- confined-to?
   "Whether a fault does nothing worse than the loss of this node would."

@@ -12,11 +12,14 @@
             [ashlar.chaos.store :as store]
             [clojure.java.io :as io]
             [clojure.string :as str])
-  (:import (java.io File)
+  (:import (io.ashlar.systemtests.cluster Goal)
+           (java.io File)
            (java.time LocalDateTime LocalTime)
            (java.time.format DateTimeFormatter)))
 
 (def ^:private exit-codes {true 0, false 1, :usage 2, :unknown 3})
+
+(def ^:private pause-goal-seconds 3.0)
 
 (defn- say [text]
   (locking *out*
@@ -52,14 +55,15 @@
         true)
       (finally (cluster/close! deployed)))))
 
-(defn- open-local [{:keys [build transport] :as options} directory]
+(defn- open-local [{:keys [build transport event-loops] :as options} directory]
   (let [isolated? (Boolean/getBoolean "ashlar.isolated")
         {:keys [faults]} (options/select-faults options (local/missing isolated? transport))]
-    (say "starting a cluster of three nodes")
+    (say (str "starting a cluster of three nodes, with " event-loops " event loops each"))
     (local/open {:home (or build (home))
                  :directory directory
                  :isolated? isolated?
                  :transport transport
+                 :event-loops event-loops
                  :primitives (set (keep (comp :primitive generator/faults) faults))})))
 
 (defn- record-run [{:keys [inventory] :as options} directory interrupted]
@@ -85,6 +89,7 @@
             :when (seq lines)]
       (println)
       (run! println lines))
+    (Goal/atMost "chaos: the longest pause with a majority" (:longest-pause results) pause-goal-seconds "s")
     (:valid? results)))
 
 (defn- execute

@@ -64,12 +64,15 @@
 
 (defn- note-start! [{:keys [cluster recorder say]} state fault]
   (locking state
-    (let [{:keys [active disturbed]}
+    (let [{:keys [active disturbed lost-caches]}
           (swap! state #(-> %
                             (assoc-in [:active (:id fault)] fault)
-                            (update :disturbed into (generator/disturbed-nodes fault))))
+                            (update :disturbed into (generator/disturbed-nodes fault))
+                            (update :lost-caches into (generator/lost-caches fault))))
           value (assoc (select-keys fault [:id :kind :nodes :alone?])
                        :detail (detail fault)
+                       :cache-loss? (boolean (and (seq (generator/lost-caches fault))
+                                                  (next lost-caches)))
                        :majority? (generator/must-progress? (cluster/nodes cluster)
                                                             (vals active) disturbed))]
       (history/record! recorder {:process :nemesis :type :info :f :start :value value})
@@ -101,8 +104,11 @@
     :any nil))
 
 (defn await-health!
-  "Throws unless the cluster becomes healthy, or the promise `enough` is delivered."
+  "Throws unless the cluster becomes healthy, or the promise `enough` is delivered. A node
+  that was slow several times in a row is kept out for up to 16 minutes."
   [cluster enough]
+  (concurrent/wait-for "the end of all slow conditions, with no fault active" 1200
+                       #(or (realized? enough) (not (cluster/names-slow-component? cluster))))
   (concurrent/wait-for "a healthy cluster, with no fault active" 180
                        #(or (realized? enough) (cluster/healthy? cluster))))
 
@@ -110,7 +116,7 @@
   (when heal-first?
     (await-health! cluster stop)
     (deref stop 1000 nil)
-    (swap! state assoc :disturbed #{}))
+    (swap! state assoc :disturbed #{} :lost-caches #{}))
   (let [faults (generator/place episode (cluster/nodes cluster) (aimed-node env episode))
         alone? (and heal-first? (= 1 (count faults)))]
     (concurrent/in-parallel #(run-fault! env state (assoc % :alone? alone?)) faults)))
@@ -118,7 +124,7 @@
 (defn run-episodes!
   "Returns when the promise :stop is delivered and every fault is undone."
   [{:keys [stop] :as env} episodes]
-  (let [state (atom {:active {} :disturbed #{} :last-id 0})]
+  (let [state (atom {:active {} :disturbed #{} :lost-caches #{} :last-id 0})]
     (doseq [episode episodes :while (not (realized? stop))]
       (run-episode! env state episode))
     @stop))

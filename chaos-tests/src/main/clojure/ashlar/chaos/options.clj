@@ -34,6 +34,8 @@
     :parse-fn parse-kinds :validate (among (keys core/workloads))]
    [nil "--transport NAME" "tcp, or ucx, which also checks that the links use it; default: tcp"
     :parse-fn keyword :validate [#{:tcp :ucx} "choose from tcp, ucx"]]
+   [nil "--event-loops N" "Event loops of each local node; default: 4"
+    :parse-fn parse-long :validate [#(and % (<= 1 % 64)) "give a whole number from 1 to 64"]]
    [nil "--store DIR" "Where each run gets a directory; default: chaos-tests/target/store"]
    [nil "--build DIR" "The source tree whose build the local cluster runs; default: this one"]
    [nil "--inventory FILE" "Tests a deployed cluster over SSH"]
@@ -59,17 +61,19 @@
   "The options with their defaults, or {:help text}. Throws a usage error."
   [args]
   (let [{:keys [options arguments errors summary]} (cli/parse-opts args specification)
-        {:keys [inventory dry-run build]} options]
+        {:keys [inventory dry-run build event-loops]} options]
     (cond
       (:help options) {:help (help summary)}
       errors (throw (usage-error (first errors)))
       (seq arguments) (throw (usage-error (str "unexpected argument: " (first arguments))))
       (and dry-run (not inventory)) (throw (usage-error "--dry-run needs --inventory"))
       (and build inventory) (throw (usage-error "give either --build or --inventory"))
+      (and event-loops inventory) (throw (usage-error "--event-loops is for the local cluster; set eventLoops in the deployed nodes' configuration"))
       :else (merge {:minutes 5
                     :seed (long (rand-int Integer/MAX_VALUE))
                     :faults (vec (keys generator/faults))
                     :workloads (vec (keys core/workloads))}
+                   (when-not inventory {:event-loops 4})
                    options))))
 
 (defn select-faults

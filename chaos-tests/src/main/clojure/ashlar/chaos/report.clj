@@ -93,6 +93,9 @@
    (timeline/figures history)
    (when (seq (:pauses results))
      (list [:h2 "Longest pause of block I/O"] (table "figures" (checker/pause-table results))))
+   (when (seq (:long-pauses results))
+     (list [:h2 (format "Pauses over %d s with a majority" checker/long-pause-seconds)]
+           (table nil (checker/long-pause-table results))))
    [:h2 "Operations"]
    (operations results)
    [:h2 "Options"]

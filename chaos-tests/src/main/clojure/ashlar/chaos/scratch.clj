@@ -6,8 +6,8 @@
             [clojure.string :as str])
   (:import (java.io IOException)))
 
-(defn scratch [cluster]
-  {:cluster cluster :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
+(defn scratch [cluster say]
+  {:cluster cluster :say say :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
 
 (defn qualified [{:keys [prefix]} short-name]
   (str prefix short-name))
@@ -19,6 +19,14 @@
   "Returns the volume as the API describes it. `settings` are fields of the request."
   [scratch short-name settings]
   (change! scratch :post "/v1/volumes" (assoc settings :name (qualified scratch short-name))))
+
+(defn create-encrypted-volume!
+  "Like `create-volume!`. The volume is not encrypted if the cluster has no key, which is reported."
+  [{:keys [say] :as scratch} short-name settings]
+  (let [keys? (seq (change! scratch :get "/v1/keys" nil))]
+    (when-not keys?
+      (say (str "skipped: the encryption of volume " short-name " (the cluster has no key)")))
+    (create-volume! scratch short-name (cond-> settings keys? (assoc :encrypted true)))))
 
 (defn- host-prefix [scratch protocol]
   (str (case protocol :iscsi "iqn" :nvme "nqn") ".2026-11.io.ashlar:" (:prefix scratch)))

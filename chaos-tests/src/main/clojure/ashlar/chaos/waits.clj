@@ -9,7 +9,7 @@
 (def ^:private wait-min-nanos 10000000)
 
 (def ^:private watched?
-  #{:read :write :transfer :snapshot :read-snapshot :create :delete :list :map :unmap})
+  #{:read :write :flush :transfer :snapshot :read-snapshot :create :delete :list :map :unmap})
 
 (defn answered? [call]
   (or (calls/ok? call)
@@ -56,14 +56,41 @@
 (defn seconds [{:keys [from to]}]
   (/ (- to from) 1e9))
 
+(defn- block-waits [waits]
+  (sort-by seconds > (filter (comp calls/block :first) waits)))
+
+(defn- with-majority [waits faults]
+  (let [suspensions (remove :majority? faults)]
+    (remove (fn [wait] (some #(overlap? wait %) suspensions)) waits)))
+
+(defn longest-pause
+  "The seconds of the longest wait for block I/O during which the cluster had to make progress."
+  [waits faults]
+  (or (some-> (first (with-majority (block-waits waits) faults)) seconds) 0.0))
+
+(defn long-pauses
+  "Those of these waits that exceed a limit, in the order of time, each with the faults that it
+  overlaps and its failed attempts. Of concurrent waits only the longest is listed."
+  [waits faults limit-seconds]
+  (for [wait (->> (with-majority (block-waits waits) faults)
+                  (take-while #(> (seconds %) limit-seconds))
+                  (reduce (fn [kept wait] (cond-> kept (not-any? #(overlap? wait %) kept) (conj wait))) [])
+                  (sort-by :from))
+        :let [call (:first wait)]]
+    {:at (/ (:from wait) 1e9) :seconds (seconds wait)
+     :workload (calls/workload call) :protocol (calls/protocol call) :f (calls/f call)
+     :attempts (:attempts (:completion call))
+     :faults (vec (for [fault faults :when (overlap? wait fault)]
+                    (assoc (select-keys fault [:kind :nodes])
+                           :offset (/ (- (:from fault) (:from wait)) 1e9))))}))
+
 (defn pauses
   "For each kind of fault, its :count and the longest wait for block I/O, in seconds, that overlapped
   one: :alone for faults on an otherwise healthy cluster, :with-majority for waits during which no fault
   suspended the obligation to make progress, and :any. Nil where there was no such fault."
   [waits faults]
-  (let [longest-first (sort-by seconds > (filter (comp calls/block :first) waits))
-        suspensions (remove :majority? faults)
-        obliged (remove (fn [wait] (some #(overlap? wait %) suspensions)) longest-first)
+  (let [longest-first (block-waits waits)
+        obliged (with-majority longest-first faults)
         longest (fn [candidates during]
                   (when (seq during)
                     (or (some (fn [wait] (when (some #(overlap? wait %) during) (seconds wait))) candidates)

@@ -68,7 +68,19 @@
     (is (= {:kill {:count 2 :alone 3.0 :with-majority 3.0 :any 8.0}
             :pause {:count 1 :alone nil :with-majority nil :any 8.0}
             :move {:count 1 :alone nil :with-majority 0.0 :any 0.0}}
-           (:pauses results)))))
+           (:pauses results)))
+    (is (= 3.0 (:longest-pause results)))))
+
+(deftest long-pauses-are-listed-and-fail-nothing
+  (let [results (checker/check (assoc good-run :history (histories/history
+                                                         (fault :pause 1 9 true :nodes [2])
+                                                         (w 0.5 7.5 1) (r 2 8 1) (w 10 14 2)
+                                                         (fault :kill-all 20 30 false) (w 21 35 3))))]
+    (is (true? (:valid? results)))
+    (is (= [{:at 0.5 :seconds 7.0 :workload :register :protocol nil :f :write :attempts nil
+             :faults [{:kind :pause :nodes [2] :offset 0.5}]}]
+           (:long-pauses results)))
+    (is (some #(re-find #"7\.00 s +register write +pause 2 at \+0\.5 s" %) (checker/summary results)))))
 
 (deftest replicas-must-be-equal-and-complete
   (are [expected digests] (= expected (validity :replicas :replicas {:groups [{:id "1.0" :wanted 2 :digests digests}]}))

@@ -6,9 +6,10 @@
   (try (f) nil (catch Exception e (when (:usage? (ex-data e)) (ex-message e)))))
 
 (deftest parses-lists-and-numbers
-  (is (= {:minutes 1.5 :seed -3 :faults [:kill :pause] :workloads [:admin]}
+  (is (= {:minutes 1.5 :seed -3 :faults [:kill :pause] :workloads [:admin] :event-loops 4}
          (options/parse ["--minutes" "1.5" "--seed=-3" "--faults" "kill, pause,kill"
                          "--workloads" "admin"])))
+  (is (= 8 (:event-loops (options/parse ["--event-loops" "8"]))))
   (is (= [] (:faults (options/parse ["--faults" "none"])))))
 
 (deftest bad-input-is-a-usage-error-with-the-remedy
@@ -21,6 +22,8 @@
     #"choose from kill," ["--faults" "kill,fire"]
     #"choose from register," ["--workloads" ""]
     #"choose from tcp, ucx" ["--transport" "rdma"]
+    #"from 1 to 64" ["--event-loops" "0"]
+    #"for the local cluster" ["--event-loops" "2" "--inventory" "inventory.yml"]
     #"needs --inventory" ["--dry-run"]
     #"unexpected argument: 5" ["5"]))
 

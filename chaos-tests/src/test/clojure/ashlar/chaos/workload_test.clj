@@ -20,6 +20,10 @@
                 (blocks/encode (assoc register :volume {:id 4}) 1)]]
     (is (:corrupt (blocks/decode register data)))))
 
+(deftest sectors-out-of-place-within-an-extent-are-corrupt
+  (let [[head more] (split-at 1024 (blocks/encode register 1))]
+    (is (:corrupt (blocks/decode register (byte-array (concat head (drop 512 more) (take 512 more))))))))
+
 (deftest a-sector-holds-a-ledger
   (let [version {:id 5 :balances [-3 3 0 0 0 0 0]}]
     (is (= version (transfer/decode (transfer/encode version))))

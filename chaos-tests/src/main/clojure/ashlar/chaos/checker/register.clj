@@ -1,7 +1,7 @@
 (ns ashlar.chaos.checker.register
   "Linearizability of blocks as registers, and fencing of abandoned writes.
 
-  The workloads :register and :snapshot have these calls:
+  The workloads :register, :snapshot and :large have these calls:
 
     :f       invocation          completion :ok
     :write   {:key k :value n}

@@ -30,9 +30,9 @@
   (io/delete-file (io/file directory "filler") true))
 
 (defn flip-bits!
-  "Flips a bit in each of up to 50 blocks that hold data, or once did."
+  "Flips a bit in each of up to 50 blocks that hold data, or once did, on one of two devices."
   [directory seed]
-  (with-open [file (RandomAccessFile. (io/file directory "data" "blocks") "rw")]
+  (with-open [file (RandomAccessFile. (io/file directory (if (even? seed) "data" "data2") "blocks") "rw")]
     (let [random (Random. (long seed))
           block (byte-array block-bytes)
           zeros (byte-array block-bytes)

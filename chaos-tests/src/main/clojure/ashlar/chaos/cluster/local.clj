@@ -1,5 +1,6 @@
 (ns ashlar.chaos.cluster.local
-  "A development cluster of three nodes on this machine. As root, each node gets a network
+  "A development cluster of three nodes on this machine, with two devices each.
+  As root, each node gets a network
   namespace and a disk that can lose power. On UCX the nodes share one network namespace, because
   UCX's shared memory needs that."
   (:require [ashlar.chaos.cluster :as cluster]
@@ -9,7 +10,7 @@
             [ashlar.chaos.http :as http]
             [clojure.java.io :as io]
             [clojure.string :as str])
-  (:import (io.ashlar.systemtests.cluster DevCluster DevCluster$Site)
+  (:import (io.ashlar.systemtests.cluster DevCluster DevCluster$Site Stutter)
            (io.ashlar.systemtests.power Rack)
            (java.io File IOException)
            (java.lang ProcessHandle)
@@ -21,7 +22,10 @@
 (def ^:private disk-bytes (* 2 1024 1024 1024))
 (def ^:private port-offset 12000)
 (def ^:private raft-port (+ 7462 port-offset))
-(def ^:private node-options ["--heap" "512m"])
+(def ^:private devices "2")
+
+(defn- node-options [{:keys [event-loops]}]
+  ["--heap" "512m" "--event-loops" (str event-loops)])
 
 (defn- installed? [program]
   (some #(.canExecute (io/file % program)) (str/split (System/getenv "PATH") #":")))
@@ -112,10 +116,10 @@
                   (concat (when bridged? (network/prefix node)) (when rack (.prefix rack node))))]
      (DevCluster. (.toPath home) (.toPath (io/file work "cluster"))
                   (DevCluster$Site. (vec prefix) subnet first-node) (int port-offset)
-                  ^java.util.List node-options ^java.util.Map (environment local node)))))
+                  ^java.util.List (node-options local) ^java.util.Map (environment local node)))))
 
-(defn- dev! [^DevCluster dev-cluster & arguments]
-  (.dev dev-cluster ^String/1 (into-array String (concat arguments node-options))))
+(defn- dev! [local node & arguments]
+  (.dev (dev local node) ^String/1 (into-array String (concat arguments (node-options local)))))
 
 (defn- process-of
   "The process that a node's directory names, or nil."
@@ -139,7 +143,7 @@
   (link-console! local node)
   (io/delete-file (io/file (node-directory local node) "pid") true)
   (try
-    (apply dev! (dev local node) command)
+    (apply dev! local node command)
     (finally (swap! processes assoc node (process-of local node)))))
 
 (defn- start! [{:keys [processes ^Rack rack] :as local} node]
@@ -202,12 +206,14 @@
                      (:heir (cluster/try-call local heir :get path))))
       (persist! "the removal of" #(or (cluster/try-call local heir :delete path) (gone?))))))
 
-(defn- inject [{:keys [^Rack rack partitions] :as local} {:keys [id kind nodes seed] :as fault}]
+(defn- inject [{:keys [^Rack rack partitions stutters] :as local} {:keys [id kind nodes seed] :as fault}]
   (let [node (first nodes)]
     (case kind
       :kill (kill! local nodes)
       :restart (end! local nodes ProcessHandle/.destroy)
       :pause (.pauseNode (dev local) node)
+      :slow-node (swap! stutters assoc id (Stutter. #(.pauseNode (dev local) node)
+                                                    #(.resumeNode (dev local) node)))
       :partition (doseq [link (:cuts fault)
                          :let [cut (conj link (if (:raft-only? fault) raft-port network/listening-ports))]]
                    (network/cut! id cut)
@@ -221,11 +227,12 @@
       :bit-flip (disk/flip-bits! (node-directory local node) seed)
       :replace-node (destroy! local node))))
 
-(defn- undo [{:keys [partitions] :as local} {:keys [id kind nodes]}]
+(defn- undo [{:keys [partitions stutters] :as local} {:keys [id kind nodes]}]
   (let [node (first nodes)]
     (case kind
       (:kill :restart :power-loss) (concurrent/in-parallel #(start! local %) nodes)
       :pause (.resumeNode (dev local) node)
+      :slow-node (some-> (get (first (swap-vals! stutters dissoc id)) id) Stutter/.close)
       :partition (run! #(network/heal! id %) (get (first (swap-vals! partitions dissoc id)) id))
       :clock-jump (set-clock! local node 0)
       :full-disk (disk/free! (node-directory local node))
@@ -237,7 +244,7 @@
   (run! #(archive-console! local %) (range 1 (inc @last-node))))
 
 (defrecord Local [home work isolated? bridged? transport rack faketime subnet first-node
-                  members last-node processes partitions]
+                  event-loops members last-node processes partitions stutters]
   cluster/Cluster
   (nodes [_] @members)
   (portals [this node] {:iscsi (.portal (dev this) node) :nvme (.nvmePort (dev this) node)})
@@ -255,7 +262,7 @@
     (delete-tree! work)))
 
 (defn- found! [{:keys [members subnet first-node transport] :as local}]
-  (apply dev! (dev local) "--no-start" "--address" (str subnet first-node)
+  (apply dev! local nil "--no-start" "--devices" devices "--address" (str subnet first-node)
          "--port-offset" (str port-offset) (when (= :ucx transport) ["--transport" "ucx"]))
   (concurrent/in-parallel #(do (prepare-server! local %) (start! local %)) @members)
   (.start (dev local)))
@@ -263,7 +270,7 @@
 (defn open
   "Starts a cluster of the build in `home`. Its data is in `directory` until it is closed.
   Only what the kinds of fault in `primitives` need is set up. Asking for the logs stops the nodes."
-  [{:keys [home directory isolated? transport primitives]}]
+  [{:keys [home directory isolated? transport event-loops primitives]}]
   (let [work (.getAbsoluteFile (io/file directory "work"))
         _ (.mkdirs work)
         ;; No discards: replaying that of a full disk's filler would write it as zeros.
@@ -276,8 +283,8 @@
                            :faketime (when (some #{:clock-jump} primitives) (faketime-library))
                            :subnet (if bridged? network/subnet loopback)
                            :first-node (if bridged? network/first-node 1)
-                           :members (atom [1 2 3]) :last-node (atom 3)
-                           :processes (atom {}) :partitions (atom {})})]
+                           :event-loops event-loops :members (atom [1 2 3]) :last-node (atom 3)
+                           :processes (atom {}) :partitions (atom {}) :stutters (atom {})})]
     (try
       (when isolated? (network/create!))
       (found! local)

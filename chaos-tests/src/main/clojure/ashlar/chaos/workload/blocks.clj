@@ -1,5 +1,5 @@
 (ns ashlar.chaos.workload.blocks
-  "Blocks as registers. A block repeats its address and its value, so that a torn or misdirected
+  "Blocks as registers. Each sector repeats its address and the value, so that a torn or misdirected
   write is recognized. A register is {:key :volume :sector :length}."
   (:require [ashlar.chaos.client :as client])
   (:import (java.nio ByteBuffer)
@@ -14,7 +14,9 @@
   (let [buffer (ByteBuffer/allocate (:length register))
         address (address register)]
     (while (and (pos? value) (.hasRemaining buffer))
-      (-> buffer (.putLong address) (.putLong value)))
+      (-> buffer
+          (.putLong (+ address (quot (.position buffer) (long client/sector-bytes))))
+          (.putLong value)))
     (.array buffer)))
 
 (defn corrupt

@@ -1,5 +1,6 @@
 (ns ashlar.chaos.workload.register
-  "Hosts of both protocols write unique values to the same blocks, and read them.
+  "Hosts of both protocols write unique values to the same blocks, and read them. One of the two
+  volumes is encrypted.
 
   A host's retry can take effect a second time, after another host's write. That is correct for a
   disk but not for a register, so a block has one writer at a time, until a write of that writer
@@ -55,10 +56,9 @@
 
 (defn open [{:keys [scratch paths] :as env}]
   (let [labels ["a" "b"]
-        volumes (mapv #(scratch/create-volume! scratch (str "register-" %)
-                                               {:bytes (* chunks chunk-bytes)
-                                                :chunkBytes chunk-bytes})
-                      labels)
+        settings {:bytes (* chunks chunk-bytes) :chunkBytes chunk-bytes}
+        volumes [(scratch/create-volume! scratch "register-a" settings)
+                 (scratch/create-encrypted-volume! scratch "register-b" settings)]
         all (vec (mapcat registers labels volumes))
         shared {:all all :hot (vec (take-nth 21 all)) :claimed (atom #{}) :counter (atom 0)}
         iscsi (client/iscsi-host env "register" volumes)

@@ -10,6 +10,7 @@
 
 (def unsupported
   {:power-loss "it needs control of the disks' write caches"
+   :slow-node "it would keep a replica of every volume out of sync for minutes"
    :full-disk "it would fail writes to other volumes"
    :bit-flip "it would damage the data of other volumes"
    :clock-jump "it would expire the trash and scheduled snapshots of other volumes"

@@ -159,6 +159,7 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
         long busySince = 0;
         long delay = BUSY_DELAY_NANOS;
         Exception lastFailure = null;
+        FailedAttempts attempts = FailedAttempts.begin();
         while (true) {
             if (path == null) {
                 path = choose(deadline, command, lastFailure, timedOut);
@@ -174,10 +175,12 @@ public final class MultipathClient implements BlockTarget, AutoCloseable {
                 }
                 next = judge(path, command, result, lastFailure != null);
                 lastFailure = new IOException(result.toString());
+                attempts.add(paths.indexOf(path), result.toString());
             } catch (TimeoutException e) {
                 next = Attempt.OTHER_PATH;
                 lastFailure = e;
                 timedOut = path;
+                attempts.add(paths.indexOf(path), "timeout or lost session");
             }
             switch (next) {
                 case SAME_PATH -> {}

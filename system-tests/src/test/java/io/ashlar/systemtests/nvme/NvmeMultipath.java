@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.nvme;
 
+import io.ashlar.systemtests.multipath.FailedAttempts;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -69,6 +70,7 @@ public final class NvmeMultipath implements AutoCloseable {
      */
     private <T> T execute(Command<T> command) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + timeouts.giveUp().toNanos();
+        FailedAttempts attempts = FailedAttempts.begin();
         while (true) {
             boolean isConnected = false;
             IOException failure;
@@ -79,6 +81,7 @@ public final class NvmeMultipath implements AutoCloseable {
             } catch (IOException e) {
                 failure = e;
             }
+            attempts.add(path, (isConnected ? "" : "connect: ") + failure.getMessage());
             if (!isConnected || !(failure instanceof NvmeError error)) {
                 abandon(path);
             } else if (!error.isRetryable()) {
