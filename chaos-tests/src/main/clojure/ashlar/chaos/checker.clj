@@ -1,5 +1,5 @@
 (ns ashlar.chaos.checker
-  "Runs all checkers on a run: {:history :logs :replicas :links :options :violations :problems}.
+  "Runs all checkers on a run: {:history :logs :replicas :links :splits :options :violations :problems}.
 
   `ashlar.chaos.calls` describes the history, and each checker the calls of its workload. The options
   :progress-timeout-seconds and :analysis-timeout-seconds override the defaults below."
@@ -100,6 +100,7 @@
     {:valid? (verdict/combine (map :valid? (vals checkers)))
      :checkers checkers
      :operations (operation-counts all-calls)
+     :splits (:splits run)
      :pauses (waits/pauses all-waits faults)
      :longest-pause (waits/longest-pause all-waits faults)
      :long-pauses (waits/long-pauses all-waits faults long-pause-seconds)}))
@@ -150,7 +151,7 @@
   "The results as lines of text."
   [results]
   (concat
-   [(operation-totals results) ""]
+   (remove nil? [(operation-totals results) (:splits results) ""])
    (when (seq (:pauses results))
      (concat ["longest pause of block I/O:"]
              (map #(apply format "  %-18s %5s %9s %16s %9s" %) (pause-table results))

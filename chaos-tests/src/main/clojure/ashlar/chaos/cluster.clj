@@ -22,7 +22,8 @@
   Faults overlap, and are injected and undone from several threads. Partitions may share cuts; a
   cut lasts until the last of them is undone. Apart from partitions, a node has one fault at a time.
 
-  Faults that need only the API or the hosts' own paths are in `ashlar.chaos.nemesis`."
+  Faults that need only the API or the hosts' own paths are in `ashlar.chaos.nemesis`. A cluster
+  can refuse one of them, :split, as unsupported."
   (:require [clojure.string :as str])
   (:import (java.io IOException)))
 

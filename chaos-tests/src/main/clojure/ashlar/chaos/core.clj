@@ -17,6 +17,7 @@
             [ashlar.chaos.paths :as paths]
             [ashlar.chaos.replicas :as replicas]
             [ashlar.chaos.scratch :as scratch]
+            [ashlar.chaos.splits :as splits]
             [ashlar.chaos.workload.admin :as admin]
             [ashlar.chaos.workload.cached :as cached]
             [ashlar.chaos.workload.handover :as handover]
@@ -116,11 +117,13 @@
   [cluster options interrupted say]
   (when-not (concurrent/poll 30 #(cluster/healthy? cluster))
     (throw (ex-info "the cluster is not healthy, so nothing was tested; see 'ashlar status'" {})))
-  (let [env {:cluster cluster :say say :interrupted interrupted :stop (promise)
+  (let [splits (when (some #{:split} (:faults options)) (splits/create-pools! cluster))
+        env {:cluster cluster :splits splits :say say :interrupted interrupted :stop (promise)
              :target (:target (cluster/ask cluster "/v1/status"))
-             :scratch (scratch/scratch cluster say) :paths (paths/open cluster)
+             :scratch (scratch/scratch cluster (:pools splits) say) :paths (paths/open cluster)
              :recorder (history/recorder) :hosts (atom []) :problems (atom []) :links (atom nil)}
         replicas (guarded env "run" #(exercise! env options))
+        split-outcome (some->> splits (splits/outcome cluster))
         violations (guarded env "hosts" #(mapv str (mapcat client/disconnect @(:hosts env))))]
     (guarded env "paths" #(paths/close! (:paths env)))
     (guarded env "cleanup" #(scratch/delete-all! (:scratch env)))
@@ -128,6 +131,7 @@
      :logs (guarded env "logs" #(cluster/logs cluster))
      :replicas (or replicas {:error "the run did not reach its end"})
      :links @(:links env)
+     :splits split-outcome
      :options options
      :violations violations
      :problems @(:problems env)}))

@@ -28,6 +28,7 @@
    :move              {:seconds [1 3]}
    :snapshot          {:seconds [1 4]}
    :delete            {:seconds [1 3]}
+   :split             {:primitive :split :seconds [1 3]}
    :replace-node      {:primitive :replace-node :scope :not-first :seconds [0 3]}))
 
 (defn pick [^Random random items]
@@ -99,7 +100,7 @@
       (let [node (or preferred (pick random nodes))
             others (remove #{node} nodes)]
         (cond
-          (#{:snapshot :delete} kind) (assoc fault :nodes [])
+          (#{:snapshot :delete :split} kind) (assoc fault :nodes [])
           (not= :partition primitive) (assoc fault :nodes [node])
           (seq others) (let [chosen (cuts random kind node others)]
                          (assoc fault

@@ -7,6 +7,7 @@
             [ashlar.chaos.history :as history]
             [ashlar.chaos.paths :as paths]
             [ashlar.chaos.scratch :as scratch]
+            [ashlar.chaos.splits :as splits]
             [clojure.string :as str])
   (:import (io.ashlar.systemtests.multipath StallingLink)
            (java.util Random)))
@@ -38,7 +39,7 @@
 
 (defn- actions
   "[inject undo] for a fault."
-  [{:keys [cluster paths scratch volumes] :as env} {:keys [id kind nodes seed] :as fault}]
+  [{:keys [cluster paths scratch splits volumes] :as env} {:keys [id kind nodes seed] :as fault}]
   (let [names (map :name volumes)
         snapshot (str "fault" id)
         administer (fn [requests] #(when (seq names) (administer! env fault requests)))]
@@ -58,6 +59,7 @@
                               [:post (str path "/clone") {:name clone}]
                               [:post "/v1/jobs" {:kind "FLATTEN" :volume clone}]])
                  (administer [[:delete (scratch/volume-deletion-path clone)] [:delete path]])])
+      :split [#(splits/split! cluster splits (Random. (long seed))) (fn [])]
       [#(cluster/inject! cluster (primitive fault))
        #(do (cluster/undo! cluster (primitive fault))
             (paths/follow-replacements! paths cluster))])))

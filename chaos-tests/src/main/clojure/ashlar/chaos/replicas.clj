@@ -26,10 +26,11 @@
   (try
     (let [volume-ids (set (map :id volumes))
           ask (partial cluster/call cluster (first (cluster/nodes cluster)) :get)
-          pool (:id (ask "/v1/pools/default"))
+          pools (set (for [{:keys [id name]} (ask "/v1/pools") :when (some #(= name (:pool %)) volumes)]
+                       (str id)))
           groups (ask "/v1/placement-groups")]
       {:groups (vec (for [{:keys [id members targets]} groups
-                          :when (str/starts-with? id (str pool "."))]
+                          :when (pools (first (str/split id #"\.")))]
                       {:id id
                        :wanted (count targets)
                        :digests (zipmap members (concurrent/in-parallel

@@ -86,6 +86,7 @@
    [:h1 "Ashlar chaos run " (badge (:valid? results))]
    [:p (format "Seed %s, %.0f s, %s." (:seed options) (/ (:time (peek history) 0) 1e9)
                (checker/operation-totals results))]
+   (when (:splits results) [:p (:splits results) "."])
    (verdicts results)
    (map anomalies (:checkers results))
    [:h2 "Latency and faults"]

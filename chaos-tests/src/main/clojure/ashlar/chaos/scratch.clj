@@ -6,8 +6,11 @@
             [clojure.string :as str])
   (:import (java.io IOException)))
 
-(defn scratch [cluster say]
-  {:cluster cluster :say say :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
+(defn scratch
+  "Its volumes go to the `pools` in turn, or to the default pool if there are none."
+  [cluster pools say]
+  {:cluster cluster :pools pools :created (atom 0) :say say
+   :prefix (str "chaos-" (subs (str (random-uuid)) 0 8) "-")})
 
 (defn qualified [{:keys [prefix]} short-name]
   (str prefix short-name))
@@ -17,8 +20,10 @@
 
 (defn create-volume!
   "Returns the volume as the API describes it. `settings` are fields of the request."
-  [scratch short-name settings]
-  (change! scratch :post "/v1/volumes" (assoc settings :name (qualified scratch short-name))))
+  [{:keys [pools created] :as scratch} short-name settings]
+  (change! scratch :post "/v1/volumes"
+           (cond-> (assoc settings :name (qualified scratch short-name))
+             (seq pools) (assoc :pool (nth pools (mod (swap! created inc) (count pools)))))))
 
 (defn create-encrypted-volume!
   "Like `create-volume!`. The volume is not encrypted if the cluster has no key, which is reported."

@@ -12,7 +12,7 @@
   (:import (java.util Random)))
 
 (def ^:private chunks 32)
-(def ^:private chunk-bytes (* 1024 1024))
+(def ^:private chunk-bytes 65536)
 
 (def ^:private layout
   "[sector bytes] in each chunk: whole 4 KiB blocks, and two sectors that share a block."

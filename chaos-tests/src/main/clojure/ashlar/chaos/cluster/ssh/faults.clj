@@ -14,6 +14,7 @@
    :full-disk "it would fail writes to other volumes"
    :bit-flip "it would damage the data of other volumes"
    :clock-jump "it would expire the trash and scheduled snapshots of other volumes"
+   :split "it needs pools of its own, which would change the placement of other replicas"
    :replace-node "it would destroy a replica of every volume"})
 
 (def ^:private service-scripts
