@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -58,6 +60,9 @@ final class LeaderClient implements AutoCloseable {
     /** The leader known when the client was created. */
     private @Nullable RaftPeerId leaderOfClient;
 
+    /** The answers of the proposals in flight, and the client that sent each. */
+    private final Map<CompletableFuture<Void>, RaftClient> proposals = new ConcurrentHashMap<>();
+
     private boolean isClosed;
 
     LeaderClient(RaftProperties properties, Parameters parameters, RaftServer.Division division) {
@@ -72,7 +77,17 @@ final class LeaderClient implements AutoCloseable {
     }
 
     CompletableFuture<Void> send(Message message, Duration timeout) {
-        return call(client -> client.io().send(message), timeout);
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        Call propose =
+                present -> {
+                    proposals.put(answer, present);
+                    try {
+                        return present.io().send(message);
+                    } finally {
+                        proposals.remove(answer);
+                    }
+                };
+        return call(propose, answer, timeout);
     }
 
     /**
@@ -192,7 +207,11 @@ final class LeaderClient implements AutoCloseable {
     }
 
     private CompletableFuture<Void> call(Call call, Duration timeout) {
-        CompletableFuture<Void> answer = new CompletableFuture<>();
+        return call(call, new CompletableFuture<>(), timeout);
+    }
+
+    private CompletableFuture<Void> call(
+            Call call, CompletableFuture<Void> answer, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .whenComplete((_, error) -> {
@@ -247,8 +266,9 @@ final class LeaderClient implements AutoCloseable {
     }
 
     /**
-     * If the leader has changed, aborts calls to the former one, whose timeouts and retries would
-     * outlast the election by a second.
+     * If the leader has changed, fails the proposals sent to the former one, so that they are
+     * repeated. If it is paused or its packets are dropped, they would wait for their timeout, and
+     * so would closing their client.
      */
     void followLeader() {
         RaftPeerId leader = division.getInfo().getLeaderId();
@@ -260,8 +280,17 @@ final class LeaderClient implements AutoCloseable {
             }
         }
         if (former != null) {
-            closeQuietly(former);
+            abandon(former);
         }
+    }
+
+    private void abandon(RaftClient former) {
+        proposals.forEach((answer, sender) -> {
+            if (sender == former) {
+                answer.completeExceptionally(new EngineException("the leader has changed"));
+            }
+        });
+        Thread.ofVirtual().name("metadata-forward-close").start(() -> closeQuietly(former));
     }
 
     /** Drops the connection to a peer; the client retries its calls on a new one. */
