@@ -3,9 +3,10 @@
 
   They start with few groups, and their volumes are so small that the cluster hardly splits them by
   itself. There are several, so that a long run has many splits without needing many groups."
-  (:require [ashlar.chaos.client :as client]
-            [ashlar.chaos.cluster :as cluster]
-            [clojure.string :as str]))
+  (:require [ashlar.chaos.cluster :as cluster]
+            [ashlar.chaos.generator :as generator]
+            [clojure.string :as str])
+  (:import (java.io IOException)))
 
 (def ^:private pool-count 3)
 (def ^:private groups-min 2)
@@ -26,13 +27,19 @@
                        [(:name pool) (:placementGroups pool)])))
 
 (defn split!
-  "Doubles the groups of the pool that has the fewest, up to a limit. Other faults may make it fail."
+  "Doubles the groups of the pool that has the fewest, up to a limit. Other faults may make it fail;
+  it throws if the cluster does not understand the request."
   [cluster {:keys [pools acknowledged]} random]
   (when-let [[pool groups] (first (sort-by val (group-counts cluster pools)))]
-    (when (and (< groups groups-max)
-               (= :ok (:type (client/request! cluster random :patch (str "/v1/pools/" pool)
-                                              {:placementGroups (* 2 groups)} (fn [_] {})))))
-      (swap! acknowledged inc))))
+    (when (< groups groups-max)
+      (let [{:keys [status] :as response}
+            (try
+              (cluster/request cluster (generator/pick random (cluster/nodes cluster)) :put
+                               (str "/v1/pools/" pool "/settings") {:placementGroups (* 2 groups)})
+              (catch IOException _ nil))]
+        (cond
+          (some-> response cluster/success?) (swap! acknowledged inc)
+          (#{405 500} status) (throw (ex-info (str "a split was answered with " (pr-str response)) {})))))))
 
 (defn outcome
   "A line for the report."
