@@ -24,6 +24,8 @@ final class RebuildIT {
     private static final int MIB = 1 << 20;
     private static final int DATA_MIB = 512;
     private static final int DISKS = 4;
+    private static final String DEFAULT_RATES =
+            "{\"copyBytesPerSecondMin\": 2097152, \"copyBytesPerSecondMax\": 4294967296}";
 
     private final DevCluster cluster =
             new DevCluster(
@@ -67,7 +69,9 @@ final class RebuildIT {
     }
 
     private void measure(String load, Step host) throws Exception {
+        copyRates("64KiB", "64KiB"); // or the rebuild would run while the node is still starting
         wipe();
+        cluster.api(1).change("PATCH", "/v1/settings", DEFAULT_RATES);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         double before = copiedBytes();
         long began = System.nanoTime();
@@ -79,6 +83,7 @@ final class RebuildIT {
         }
         double seconds = (System.nanoTime() - began) / 1e9;
         double mebibytes = (copiedBytes() - before) / MIB;
+        assertThat(mebibytes).as("MiB copied while measuring").isGreaterThan(DATA_MIB / 2.0);
         System.out.printf(
                 "rebuild, %s: %.0f MiB in %.1f s, %.0f MiB/s%n",
                 load, mebibytes, seconds, mebibytes / seconds);
@@ -100,7 +105,7 @@ final class RebuildIT {
         String text = cluster.ashlar(1, "status").orThrow().output();
         System.out.println(text);
         assertThat(text).containsPattern("copying +\\d+ replicas, .*/s, about .* left");
-        copyRates("2MiB", "4GiB");
+        cluster.api(1).change("PATCH", "/v1/settings", DEFAULT_RATES);
         Waiting.until(
                 "nothing is left to copy",
                 TIMEOUT,
