@@ -21,7 +21,7 @@ final class RecoveryIT {
     private static final String LOST_LOG = "A node has lost its Raft log";
     private static final String REINSTALLED = "A server was reinstalled";
     private static final String REINSTALLED_OPEN = "In an open cluster";
-    private static final String LOST_MAJORITY = "A majority of the voters is lost";
+    static final String LOST_MAJORITY = "A majority of the voters is lost";
     private static final String SEVERAL_NODES = "Several nodes have their disks";
     private static final String SYSTEM_DISKS = "Every system disk is lost";
     private static final String NO_BACKUP = "The disks have no backup";

@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.security;
 
+import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.iscsi.SessionOptions;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +121,12 @@ public final class Machines {
 
     /** Does not wait for the node. */
     public Process launch(int node) throws IOException {
+        if (!Files.readString(configuration(node)).contains("eventLoops:")) {
+            Files.writeString(
+                    configuration(node),
+                    "eventLoops: " + DevCluster.EVENT_LOOPS + "\n",
+                    StandardOpenOption.APPEND);
+        }
         Process process =
                 Program.start(
                         environment(),
