@@ -72,6 +72,7 @@ final class ConsoleIT {
                 Map.of("ASHLAR_NO_BUILD", "1"),
                 "dev",
                 "--secure",
+                "--event-loops=" + DevCluster.EVENT_LOOPS,
                 "--detach",
                 "--dir=" + cluster.directory(),
                 "--address=" + SITE.address(1),

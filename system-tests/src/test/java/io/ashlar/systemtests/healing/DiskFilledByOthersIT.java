@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
@@ -32,8 +33,14 @@ final class DiskFilledByOthersIT {
         Path home = Path.of(System.getProperty("ashlar.home"));
         Path directory =
                 Path.of(System.getProperty("ashlar.target"), "filled-disks").toAbsolutePath();
+        // A node's small file system has space for the reserve of one device.
         DevCluster cluster =
-                new DevCluster(home, directory, Integer.getInteger("ashlar.portOffset", 0) + 200);
+                new DevCluster(
+                        home,
+                        directory,
+                        Integer.getInteger("ashlar.portOffset", 0) + 200,
+                        List.of("--devices", "1"),
+                        Map.of());
         cluster.destroy();
         try (cluster) {
             for (int node = 1; node <= 3; node++) {

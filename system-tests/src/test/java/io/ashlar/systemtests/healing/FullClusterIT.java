@@ -11,6 +11,8 @@ import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -39,8 +41,14 @@ final class FullClusterIT {
         Path home = Path.of(System.getProperty("ashlar.home"));
         Path directory =
                 Path.of(System.getProperty("ashlar.target"), "full-cluster").toAbsolutePath();
+        // A node's small file system has space for the reserve of one device.
         DevCluster cluster =
-                new DevCluster(home, directory, Integer.getInteger("ashlar.portOffset", 0) + 200);
+                new DevCluster(
+                        home,
+                        directory,
+                        Integer.getInteger("ashlar.portOffset", 0) + 200,
+                        List.of("--devices", "1"),
+                        Map.of());
         unmount(directory);
         cluster.destroy();
         for (int node = 1; node <= NODES; node++) {

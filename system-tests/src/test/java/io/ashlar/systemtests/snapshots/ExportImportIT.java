@@ -53,6 +53,7 @@ final class ExportImportIT {
         void start() throws Exception {
             run(
                             "dev",
+                            "--event-loops=" + DevCluster.EVENT_LOOPS,
                             "--dir",
                             directory,
                             "--detach",
