@@ -109,7 +109,8 @@ public final class AdminApi {
         new NodeHandlers(control, cluster, local, stamps).addRoutes(routes);
         new StopCheckHandler(control, cluster).addRoutes(routes);
         new DeviceHandlers(control, local, peers).addRoutes(routes);
-        new PoolHandlers(control).addRoutes(routes);
+        var capacity = new CapacityHandlers(control, local, peers);
+        new PoolHandlers(control, () -> capacity.all(null)).addRoutes(routes);
         new JobHandlers(control, cluster, stamps).addRoutes(routes);
         new SettingsHandlers(control).addRoutes(routes);
         new UpgradeHandlers(control, cluster).addRoutes(routes);
@@ -141,7 +142,7 @@ public final class AdminApi {
         new AuditHandler(control).addRoutes(routes);
 
         new HealthHandlers(control, cluster, local).addRoutes(routes);
-        new CapacityHandlers(control, local, peers).addRoutes(routes);
+        capacity.addRoutes(routes);
         new StatisticsHandlers(control, local, peers).addRoutes(routes);
         new ScrubHandlers(control, cluster).addRoutes(routes);
         new DigestHandler(control, local).addRoutes(routes);

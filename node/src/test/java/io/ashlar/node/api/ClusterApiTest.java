@@ -172,6 +172,29 @@ class ClusterApiTest extends ApiFixture {
         failure(send("PUT", "/v1/pools/no/settings", "{\"compression\": \"lz4\"}"), 404);
     }
 
+    @Test
+    void poolsAreSplitAndGetOtherReplicasOrStayAsTheyAre() {
+        String path = "/v1/pools/p";
+        send("POST", "/v1/pools", "{\"name\": \"p\", \"replicas\": 1, \"placementGroups\": 2}");
+        VolumeSchemas.Pool before = get(path, VolumeSchemas.Pool.class);
+        for (String wrong :
+                List.of(
+                        "\"placementGroups\": 1",
+                        "\"placementGroups\": 6, \"compression\": \"lz4\"",
+                        "\"placementGroups\": 8, \"replicas\": 0",
+                        "\"placementGroups\": 8, \"inSyncMin\": 2",
+                        "\"replicas\": 4")) {
+            failure(send("PUT", path + "/settings", "{" + wrong + "}"), 400);
+            assertThat(get(path, VolumeSchemas.Pool.class)).as(wrong).isEqualTo(before);
+        }
+        send("PUT", path + "/settings", "{\"placementGroups\": 8, \"replicas\": 3}");
+        VolumeSchemas.Pool after = get(path, VolumeSchemas.Pool.class);
+        assertThat(after.placementGroups()).isEqualTo(8);
+        assertThat(after.replicas()).isEqualTo(3);
+        assertThat(after.inSyncMin()).isEqualTo(1);
+        assertThat(after.inSyncMinWanted()).isEqualTo(2);
+    }
+
     /**
      * Protects an operator from a drain that never ends without a word, and from a hasty removal.
      */

@@ -1,6 +1,8 @@
 package io.ashlar.node.api.cluster;
 
+import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.ByteSize;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Requests about pools. */
 public final class PoolHandlers {
@@ -28,8 +31,10 @@ public final class PoolHandlers {
     private static final int REPLICAS_DEFAULT = 3;
 
     private final ControlAccess control;
+    private final Supplier<ClusterSchemas.Capacity> capacity;
 
-    public PoolHandlers(ControlAccess control) {
+    public PoolHandlers(ControlAccess control, Supplier<ClusterSchemas.Capacity> capacity) {
+        this.capacity = capacity;
         this.control = control;
     }
 
@@ -120,7 +125,10 @@ public final class PoolHandlers {
         }
         if (wanted.replicas() != null || wanted.inSyncMin() != null) {
             int replicas = Objects.requireNonNullElse(wanted.replicas(), pool.replicas());
-            checkDomains(state, pool, replicas);
+            if (replicas > pool.replicas()) {
+                checkDomains(state, replicas);
+                checkSpace(capacity.get(), name, replicas);
+            }
             commands.add(
                     new Command.SetReplicas(
                             pool.id(),
@@ -141,18 +149,37 @@ public final class PoolHandlers {
                 instanceof Outcome.Applied;
     }
 
+    /** Copies that fill the disks would stop the writes of all pools. */
+    static void checkSpace(ClusterSchemas.Capacity capacity, String name, int replicas) {
+        for (ClusterSchemas.PoolCapacity pool : capacity.pools()) {
+            long needed = pool.usedBytes() / pool.replicas() * (replicas - pool.replicas());
+            long free = pool.leftBytes() * pool.replicas();
+            if (pool.name().equals(name) && needed > free) {
+                throw new ApiException(
+                        409,
+                        "no_space",
+                        "the new replicas need "
+                                + ByteSize.format(needed)
+                                + ", and "
+                                + ByteSize.format(free)
+                                + " is free",
+                        "add disks or nodes first; 'ashlar capacity' shows what is left");
+            }
+        }
+    }
+
     private static int defaultMinimum(int replicas) {
         return Math.max(1, replicas - 1);
     }
 
-    private static void checkDomains(ControlState state, VolumeSchemas.Pool pool, int replicas) {
+    private static void checkDomains(ControlState state, int replicas) {
         long domains =
                 state.nodes().values().stream()
                         .filter(node -> !node.devices().isEmpty())
                         .map(NodeRecord::failureDomain)
                         .distinct()
                         .count();
-        if (replicas > pool.replicas() && replicas > domains) {
+        if (replicas > domains) {
             throw ApiException.invalid(
                     replicas + " replicas need as many failure domains, and there are " + domains,
                     "add nodes first, or give fewer replicas");

@@ -6,7 +6,6 @@ import io.ashlar.chunkstore.Space;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
-import io.ashlar.node.api.ApiRequest;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Peers;
@@ -22,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Capacity requests. Each node reports its own devices; the node that serves the request sums them.
@@ -41,7 +41,7 @@ public final class CapacityHandlers {
     }
 
     public void addRoutes(Routes routes) {
-        routes.get("/v1/capacity", (r, p) -> ApiResponse.ok(all(r)));
+        routes.get("/v1/capacity", (r, p) -> ApiResponse.ok(all(r.query("lose"))));
         routes.get("/v1/local/capacity", (r, p) -> ApiResponse.ok(local()));
     }
 
@@ -93,8 +93,12 @@ public final class CapacityHandlers {
         }
     }
 
-    /** The cluster's capacity, and with {@code ?lose=NODE} the effect of losing a node. */
-    ClusterSchemas.Capacity all(ApiRequest request) {
+    /**
+     * The cluster's capacity.
+     *
+     * @param lost a node whose loss is to be described
+     */
+    public ClusterSchemas.Capacity all(@Nullable String lost) {
         ControlState state = control.current();
         NodeId self = local.self().node();
         List<NodeRecord> others =
@@ -104,7 +108,6 @@ public final class CapacityHandlers {
                         peers.get(
                                 others, "/v1/local/capacity", ClusterSchemas.LocalCapacity.class));
         answers.put(self, local());
-        String lost = request.query("lose");
         return new CapacityViews(state, answers)
                 .all(lost == null ? null : ClusterHandlers.named(state, lost).id());
     }
