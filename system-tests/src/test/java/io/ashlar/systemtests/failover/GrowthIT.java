@@ -63,13 +63,13 @@ final class GrowthIT {
     }
 
     private void grow() throws Exception {
-        int bulk = cluster.volume("bulk", BULK_MIB + "MiB", "--chunk-size", "1MiB");
+        int bulk = cluster.volume("bulk", BULK_MIB + "MiB", "--chunk-size", "1048576");
         try (MultipathClient host = cluster.host("bulk", bulk, PATIENT, 1, 2, 3)) {
             for (int i = 0; i < BULK_MIB; i++) {
                 host.write((long) i * MIB / host.blockBytes(), data(i));
             }
         }
-        int lun = cluster.volume("load", "16MiB", "--chunk-size", "64KiB");
+        int lun = cluster.volume("load", "16MiB", "--chunk-size", "65536");
         try (MultipathClient host = cluster.host("load", lun, PATIENT, 1, 2, 3)) {
             load.fill(host);
             load.start(host);

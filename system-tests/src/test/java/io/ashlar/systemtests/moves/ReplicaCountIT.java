@@ -27,7 +27,7 @@ final class ReplicaCountIT {
     @Test
     void aPoolChangesItsReplicasUnderLoad(DevCluster cluster) throws Exception {
         cluster.ashlar(1, "pool", "create", POOL, "--groups", "4", "--replicas", "1").orThrow();
-        int lun = cluster.volume(POOL, "16MiB", "--pool", POOL, "--chunk-size", "256KiB");
+        int lun = cluster.volume(POOL, "16MiB", "--pool", POOL, "--chunk-size", "262144");
         var load = new VerifyingLoad(LoadPlan.DEFAULT.withWorkers(2, 1).withRegionBytes(2 << 20));
         try (MultipathClient host = cluster.host(POOL, lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             load.fill(host);
