@@ -58,6 +58,7 @@ import io.ashlar.node.recovery.StateBackups;
 import io.ashlar.node.services.ImportHost;
 import io.ashlar.node.services.KeyRing;
 import io.ashlar.node.services.MetadataReserve;
+import io.ashlar.node.services.OwnerBalancer;
 import io.ashlar.node.services.RebuildMeter;
 import io.ashlar.node.services.ScrubProgress;
 import io.ashlar.node.services.SnapshotScheduler;
@@ -600,6 +601,9 @@ public final class NodeAssembly implements AutoCloseable {
         opened(
                 "interface",
                 ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
+        opened(
+                "owner balancer",
+                new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).start());
     }
 
     /** Starts both front ends, which share one node-wide budget for in-flight data. */

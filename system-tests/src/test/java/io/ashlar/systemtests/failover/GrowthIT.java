@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +77,13 @@ final class GrowthIT {
             load.start(host);
             cluster.ashlar(1, "cluster", "set", "--rebalance", "false").orThrow();
             addDisks();
+            for (int i = 0; i < 18; i++) {
+                cluster.api(1)
+                        .change(
+                                "POST",
+                                "/v1/volumes",
+                                "{\"name\": \"idle%d\", \"size\": \"1MiB\"}".formatted(i));
+            }
             addNodes();
             load.takeLongestPause();
             cluster.ashlar(1, "cluster", "set", "--rebalance", "true").orThrow();
@@ -83,6 +92,7 @@ final class GrowthIT {
             System.out.println(
                     "longest pause while it splits and rebalances: " + load.takeLongestPause());
 
+            await("every node owns volumes", () -> owners().size() == NODES);
             loseADomain();
             await(
                     "the disks are within 10 %",
@@ -137,6 +147,12 @@ final class GrowthIT {
         cluster.startNode(1);
         cluster.startNode(4);
         cluster.awaitHealthy();
+    }
+
+    private Set<Integer> owners() throws Exception {
+        Set<Integer> owners = new TreeSet<>();
+        cluster.api(1).volumes().forEach(volume -> owners.add(volume.path("owner").asInt()));
+        return owners;
     }
 
     private DoubleSummaryStatistics fills() throws Exception {
