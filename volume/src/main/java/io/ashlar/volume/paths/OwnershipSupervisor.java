@@ -87,13 +87,20 @@ public final class OwnershipSupervisor {
         ControlState view = metadata.state();
         trackFollowers(view, now);
         Hindrances hindrances = new Hindrances(links.get(), view);
+        SortedMap<NodeId, Integer> load = new TreeMap<>();
         for (VolumeRecord volume : view.volumes().values()) {
             String reason = reasonToMove(volume, view);
             int hindrance = hindrances.of(volume.owner().node(), volume.pool());
             if ((reason == null && hindrance == 0) || proposals.containsKey(volume.id())) {
                 continue;
             }
-            NodeRecord successor = successor(volume, view, hindrances);
+            if (load.isEmpty()) {
+                view.volumes()
+                        .values()
+                        .forEach(each -> load.merge(nextOwner(each), 1, Integer::sum));
+            }
+            load.merge(nextOwner(volume), -1, Integer::sum);
+            NodeRecord successor = successor(volume, view, hindrances, load);
             if (successor != null && reason != null) {
                 propose(volume, successor, reason);
             } else if (successor != null
@@ -101,7 +108,12 @@ public final class OwnershipSupervisor {
                 NodeId owner = volume.owner().node();
                 propose(volume, successor, links.get().describe(owner));
             }
+            load.merge(nextOwner(volume), 1, Integer::sum);
         }
+    }
+
+    private NodeId nextOwner(VolumeRecord volume) {
+        return proposals.getOrDefault(volume.id(), volume.owner().node());
     }
 
     /** Caches how badly each node's broken links affect each pool. */
@@ -157,14 +169,10 @@ public final class OwnershipSupervisor {
      * volumes, then the previous owner's node.
      */
     private @Nullable NodeRecord successor(
-            VolumeRecord volume, ControlState view, Hindrances hindrances) {
-        SortedMap<NodeId, Integer> load = new TreeMap<>();
-        for (VolumeRecord other : view.volumes().values()) {
-            NodeId node = proposals.getOrDefault(other.id(), other.owner().node());
-            if (!other.id().equals(volume.id())) {
-                load.merge(node, 1, Integer::sum);
-            }
-        }
+            VolumeRecord volume,
+            ControlState view,
+            Hindrances hindrances,
+            SortedMap<NodeId, Integer> load) {
         NodeRecord best = null;
         for (NodeRecord node : view.nodes().values()) {
             if (node.adminState() != NodeRecord.AdminState.ACTIVE
