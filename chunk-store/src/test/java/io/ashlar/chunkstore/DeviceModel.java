@@ -29,9 +29,9 @@ record DeviceModel(Map<Place, int[]> checksums, Map<PgId, Long> committed) {
         DeviceModel next = new DeviceModel(new HashMap<>(checksums), new HashMap<>(committed));
         for (StoreOp op : ops) {
             switch (op) {
-                case StoreOp.Append(var pg, var entry, var blocks) ->
+                case StoreOp.Append(var pg, _, var entry, var blocks) ->
                         next.set(pg, entry.range(), blocks);
-                case StoreOp.Copy(var pg, var range, var blocks) -> next.set(pg, range, blocks);
+                case StoreOp.Copy(var pg, _, var range, var blocks) -> next.set(pg, range, blocks);
                 case StoreOp.Committed(var pg, long sequence) -> next.committed.put(pg, sequence);
                 case StoreOp.DropGroup(var pg) -> {
                     next.checksums.keySet().removeIf(place -> place.pg.equals(pg));

@@ -166,12 +166,13 @@ class PropertyTest {
     private void apply(StoreOp op) {
         Group group = model.computeIfAbsent(op.pg(), _ -> new Group());
         switch (op) {
-            case StoreOp.Append(_, var entry, var blocks) -> {
+            case StoreOp.Append(_, _, var entry, var blocks) -> {
                 group.log.put(entry.sequence(), entry);
                 set(group, entry.range(), blocks);
             }
-            case StoreOp.Copy(_, var range, var blocks) -> set(group, range, blocks);
-            case StoreOp.Lose lose -> throw new AssertionError(lose + " is not drawn");
+            case StoreOp.Copy(_, _, var range, var blocks) -> set(group, range, blocks);
+            case StoreOp.Lose _, StoreOp.Erase _, StoreOp.PutLayout _ ->
+                    throw new AssertionError(op + " is not drawn");
             case StoreOp.Committed(_, long sequence) -> {
                 group.committed = sequence;
                 group.isKnown = true;

@@ -99,11 +99,12 @@ public final class FormerDevice implements AutoCloseable {
                 cachedFrom = ALL_FORCED;
             }
             switch (op) {
-                case StoreOp.Append(var pg, var entry, var blocks) -> {
+                case StoreOp.Append(var pg, _, var entry, var blocks) -> {
                     records.append(batch, pg, entry);
                     put(batch, pg, entry.range(), blocks);
                 }
-                case StoreOp.Copy(var pg, var range, var blocks) -> put(batch, pg, range, blocks);
+                case StoreOp.Copy(var pg, _, var range, var blocks) ->
+                        put(batch, pg, range, blocks);
                 default -> throw new AssertionError(op);
             }
             db.write(options, noted);
