@@ -103,4 +103,7 @@
       false "T INFO  [t] Main: ready\n# A fatal error has been detected by the Java Runtime Environment"
       false device)
     (is (true? (validity :logs :logs {1 device} :history (histories/history (fault :power-loss 0 1 true)))))
+    (is (true? (validity :logs
+                         :logs {1 "T ERROR [t] Resignation: 1.0: leaving the group: device d1 is full"}
+                         :history (histories/history (fault :full-disk 0 1 false)))))
     (is (= :unknown (validity :logs :logs nil)))))

@@ -34,7 +34,7 @@
     :pattern #"\A.* StallWatchdog: (?:stalled|thread dump):"}
    {:reason "a device failed or was full"
     :after disk-faults
-    :pattern #"\A.*(?:failed and takes no more I/O|is taken out: |: leaves the group: )"}
+    :pattern #"\A.*(?:failed and takes no more I/O|is taken out: |: leaving the group: )"}
    {:reason "the metadata disk failed or was full"
     :after (disj disk-faults :bit-flip)
     :pattern #"Input/output error|No space left on device|Read-only file system"}])
