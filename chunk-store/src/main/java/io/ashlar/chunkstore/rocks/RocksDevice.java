@@ -22,6 +22,7 @@ import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.chunkstore.rocks.db.RocksStore;
 import io.ashlar.chunkstore.rocks.db.Threads;
 import io.ashlar.chunkstore.rocks.index.BlockIndex;
+import io.ashlar.chunkstore.rocks.index.CacheShare;
 import io.ashlar.chunkstore.rocks.index.Checkpoints;
 import io.ashlar.chunkstore.rocks.index.DroppedGroups;
 import io.ashlar.chunkstore.rocks.index.FlushStamp;
@@ -95,14 +96,7 @@ import org.slf4j.LoggerFactory;
 public final class RocksDevice implements ChunkDevice {
     private static final Logger LOG = LoggerFactory.getLogger(RocksDevice.class);
 
-    /** The index cache may use {@code 1 / INDEX_PART} of the heap. */
-    private static final int INDEX_PART = 32;
-
-    /** The heap size of a cached unit, with its key. */
-    private static final int UNIT_BYTES = 400;
-
-    private static final int UNITS_MIN = 4096;
-    private static final int UNITS_MAX = 1 << 20;
+    private final CacheShare cacheShare = new CacheShare();
 
     /** On an HDD, the longest that a read waits for a commit. */
     private static final long READ_HELD_NANOS_MAX = 100_000_000;
@@ -185,7 +179,7 @@ public final class RocksDevice implements ChunkDevice {
                 new PackedBlocks(
                         db, store.dataFamily(), readOptions, identity.mayHaveFormerBlocks());
         BlockIndex index =
-                new BlockIndex(db, places, readOptions, packed, unitsMax(), config.clock());
+                new BlockIndex(db, places, readOptions, packed, cacheShare, config.clock());
         IndexGate gate = new IndexGate(payloads);
         this.records = new GroupRecords(db, store.logFamily(), store.stateFamily(), readOptions);
         boolean isReadsFirst = isReadsFirst(config, file);
@@ -302,11 +296,6 @@ public final class RocksDevice implements ChunkDevice {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static int unitsMax() {
-        long bytes = Runtime.getRuntime().maxMemory() / INDEX_PART;
-        return Math.clamp(bytes / UNIT_BYTES, UNITS_MIN, UNITS_MAX);
     }
 
     /** Scans the whole index to mark the pages in use. */
@@ -720,6 +709,7 @@ public final class RocksDevice implements ChunkDevice {
         keeper.close();
         reclaimer.close();
         if (isClosed.compareAndSet(false, true)) {
+            cacheShare.close();
             store.close();
             try (payloads) {
                 if (!failure.isSet()) {

@@ -71,7 +71,7 @@ public final class BlockIndex {
     private final ColumnFamilyHandle family;
     private final ReadOptions readOptions;
     private final PackedBlocks packed;
-    private final int unitsMax;
+    private final CacheShare share;
     private final Clock clock;
 
     /** From 0 to 1. Updated without a lock: a lost sample does not matter. */
@@ -93,20 +93,20 @@ public final class BlockIndex {
     private @Nullable PgId dropped;
 
     /**
-     * @param unitsMax the cache size, which one commit or read may exceed
+     * @param share the cache size, which one commit or read may exceed
      */
     public BlockIndex(
             RocksDB db,
             ColumnFamilyHandle family,
             ReadOptions readOptions,
             PackedBlocks packed,
-            int unitsMax,
+            CacheShare share,
             Clock clock) {
         this.db = db;
         this.family = family;
         this.readOptions = readOptions;
         this.packed = packed;
-        this.unitsMax = unitsMax;
+        this.share = share;
         this.clock = clock;
     }
 
@@ -170,6 +170,7 @@ public final class BlockIndex {
 
     private void evict() {
         Iterator<Known> oldest = known.values().iterator();
+        int unitsMax = share.units();
         while (known.size() > unitsMax) {
             Known next = oldest.next();
             if (next.commit > stored) {
@@ -236,8 +237,8 @@ public final class BlockIndex {
         long begun = clock.nanos();
         byte @Nullable [] value = db.get(family, readOptions, bytes);
         int sample = clock.nanos() - begun > SLOW_LOAD_NANOS ? 1 : 0;
-        double share = slowLoadShare;
-        slowLoadShare = share + (sample - share) / LOADS_AVERAGED;
+        double slow = slowLoadShare;
+        slowLoadShare = slow + (sample - slow) / LOADS_AVERAGED;
         return value == null
                 ? packed.unindexed(key.pg, key.chunk, key.unit * Unit.BLOCKS)
                 : Unit.decode(Seal.open(WHAT, bytes, value));
