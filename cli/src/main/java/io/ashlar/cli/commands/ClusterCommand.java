@@ -40,7 +40,7 @@ public final class ClusterCommand {
                             paramLabel = "N",
                             description =
                                     "Maximum number of groups that a node receives or sends at a"
-                                            + " time while rebalancing or rebuilding.")
+                                            + " time while rebalancing or rebuilding. At the default of 8, a node with more than four disks takes two per disk.")
                     @Nullable Integer moves,
             @Option(
                             names = "--rebalance",

@@ -8,6 +8,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.healing.HealingRules.Rule;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.planning.PoolPlans;
+import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
@@ -45,6 +46,8 @@ public final class PlacementController {
 
     /** Maximum ownership moves per step. */
     private static final int VOLUMES_MAX = 4;
+
+    private static final int MOVES_PER_DEVICE = 2;
 
     private final HealingRules rules;
     private final Predicate<NodeId> votes;
@@ -162,8 +165,17 @@ public final class PlacementController {
         }
 
         private boolean isFree(NodeId node) {
-            return busy.getOrDefault(node, 0) < state.settings().movesPerNodeMax()
+            return busy.getOrDefault(node, 0) < movesMax(node)
                     || !situation.rules().has(Rule.FEW_MOVES);
+        }
+
+        /** Unless an operator has chosen the limit, it keeps all of a node's disks busy. */
+        private int movesMax(NodeId id) {
+            int limit = state.settings().movesPerNodeMax();
+            NodeRecord node = state.nodes().get(id);
+            return node != null && limit == ClusterSettings.DEFAULT.movesPerNodeMax()
+                    ? Math.max(limit, MOVES_PER_DEVICE * node.deviceBytes().size())
+                    : limit;
         }
 
         private boolean isDraining(NodeId node) {

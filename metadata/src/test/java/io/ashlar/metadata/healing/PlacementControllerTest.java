@@ -285,6 +285,16 @@ class PlacementControllerTest {
     }
 
     @Test
+    void byDefaultANodeReceivesTwoGroupsForEachOfItsDisks() {
+        found(6, 3);
+        cluster.applied(new Command.ChangeSettings(SETTINGS, ClusterSettings.DEFAULT));
+        cluster.applied(new Command.RegisterNode(Fixture.node(7, 1, "host7", 12)));
+        step(); // starts the rebalance
+        step().retargets().forEach(cluster::applied);
+        assertThat(busiest(cluster.state())).isEqualTo(24);
+    }
+
+    @Test
     void aDrainedNodeEndsEmptyAndComesBackByUncordon() {
         found(4, 3);
         cluster.applied(
