@@ -359,7 +359,7 @@ paths:
       tags: [pools]
       summary: One pool.
       x-ashlar-role: viewer
-      x-ashlar-verbs: [pool show]
+      x-ashlar-verbs: [pool show, pool set]
       responses:
         '200': {description: The pool, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
         default: {$ref: '#/components/responses/Failure'}
