@@ -36,7 +36,7 @@ final class ReplicaCountIT {
             await(cluster, 3, 2);
             load.takeLongestPause();
             cluster.ashlar(1, "pool", "set", POOL, "--groups", "16").orThrow();
-            assertThat(cluster.ashlar(1, "pool", "set", POOL, "--replicas", "2").output())
+            assertThat(cluster.ashlar(1, "pool", "set", POOL, "--replicas", "2").errors())
                     .contains("--yes");
             System.out.println("longest pause of a split: " + load.takeLongestPause());
             cluster.ashlar(1, "pool", "set", POOL, "--replicas", "2", "--yes").orThrow();
