@@ -24,11 +24,6 @@ public sealed interface LatencyMessage extends PeerMessage {
     /** The limit of a report's lists. */
     int ELEMENTS_MAX = 16 * Limits.NODES_MAX;
 
-    @Override
-    default int wireVersion() {
-        return FormatVersion.numbered(FORMAT).wire();
-    }
-
     /** Requests a reply from one of the receiver's event loops. On the data lane. */
     record Probe(long sentNanos) implements LatencyMessage {
         static final int TYPE = 0x0211;
@@ -36,6 +31,11 @@ public sealed interface LatencyMessage extends PeerMessage {
         @Override
         public int type() {
             return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT).wire();
         }
 
         @Override
@@ -55,6 +55,11 @@ public sealed interface LatencyMessage extends PeerMessage {
         @Override
         public int type() {
             return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT).wire();
         }
 
         @Override
@@ -97,6 +102,11 @@ public sealed interface LatencyMessage extends PeerMessage {
         @Override
         public int type() {
             return TYPE;
+        }
+
+        @Override
+        public int wireVersion() {
+            return FormatVersion.numbered(FORMAT).wire();
         }
 
         @Override
