@@ -5,6 +5,7 @@ import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.FormatVersion;
+import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -489,6 +490,79 @@ public sealed interface Command {
      * @param expectedName the present one
      */
     record RenameVolume(VolumeId volume, String expectedName, String name) implements Command {}
+
+    /**
+     * Creates a volume or snapshots with labels, atomically. The result is that of the creation.
+     *
+     * @param creation a command of format version 1 that creates an empty volume, or {@link
+     *     TakeSnapshots}
+     */
+    record CreateLabeled(Command creation, SortedMap<String, String> labels) implements Version2 {
+        public CreateLabeled {
+            Check.argument(
+                    creation instanceof CreateVolume
+                            || creation instanceof CreateEncryptedVolume
+                            || creation instanceof CreateReplicatedVolume
+                            || creation instanceof CreateForEveryHost
+                            || creation instanceof TakeSnapshots,
+                    "labels for a command that creates nothing");
+        }
+    }
+
+    /**
+     * Clones a snapshot, or a volume as it is now. The result's value is the clone's id.
+     *
+     * @param layer the snapshot's; 0 for the volume itself, whose owner at the expected access
+     *     epoch holds I/O
+     * @param origin the snapshot's id or the volume's identity, by which a retry is recognized
+     * @param bytes at least the source's size; 0 for that size
+     * @param lun for every host, or -1
+     * @param isForEveryHost whether to map it to every host under the lowest free LUN
+     */
+    record CreateClone(
+            String name,
+            VolumeId source,
+            long layer,
+            long expectedAccessEpoch,
+            UUID origin,
+            long bytes,
+            ProcessId owner,
+            int lun,
+            boolean isForEveryHost,
+            SortedMap<String, String> labels)
+            implements Version2 {}
+
+    /** Sets labels of a snapshot, and removes others. */
+    record LabelSnapshot(
+            VolumeId volume,
+            long layer,
+            SortedMap<String, String> labels,
+            SortedSet<String> removed)
+            implements Version2 {}
+
+    /**
+     * Deletes a volume permanently, even if it has snapshots or clones. They stay usable, and its
+     * record is kept until the last of them is gone (docs/protocol.md, "Deferred deletion").
+     *
+     * @param millis since 1970, for display
+     */
+    record DeferVolumeDeletion(VolumeId volume, long expectedAccessEpoch, long millis)
+            implements Version2 {}
+
+    /** Like {@link DeleteSnapshot}, even if it has clones; they keep the blocks that they read. */
+    record DeferSnapshotDeletion(VolumeId volume, long layer) implements Version2 {}
+
+    /** Like {@link RollBack}, but discards the present contents. */
+    record Revert(VolumeId volume, long expectedAccessEpoch, long layer) implements Version2 {}
+
+    /**
+     * Joins the adjacent spans of a volume in all that read them.
+     *
+     * @param groups the number of groups of the pool, all of which have confirmed the vacancies
+     * @param vacancies see {@link io.ashlar.metadata.state.SpanJoins}
+     */
+    record JoinSpans(VolumeId volume, int pool, int groups, List<LayerSpan> vacancies)
+            implements Version2 {}
 
     /** Sets labels of a volume, and removes others. */
     record LabelVolume(VolumeId volume, SortedMap<String, String> labels, SortedSet<String> removed)

@@ -160,6 +160,16 @@ final class PoolRules {
         }
         for (VolumeRecord volume : state.volumes().values()) {
             if (PoolMoves.mayBeIn(state, volume, pool.id())) {
+                if (volume.isDeleted()) {
+                    return step.rejected(
+                            Reason.IN_USE,
+                            "pool "
+                                    + pool.name()
+                                    + ": the deleted volume "
+                                    + volume.name()
+                                    + " still has snapshots or clones; 'ashlar volume trash"
+                                    + " --deferred' lists them");
+                }
                 String remedy =
                         volume.isTrashed()
                                 ? "is in the trash; delete it permanently with 'ashlar"

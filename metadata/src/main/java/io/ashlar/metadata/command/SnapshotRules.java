@@ -2,7 +2,6 @@ package io.ashlar.metadata.command;
 
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
-import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
@@ -13,7 +12,6 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -150,11 +148,19 @@ final class SnapshotRules {
      * referenced.
      */
     static Result delete(Step step, Command.DeleteSnapshot command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
+        return delete(step, command.volume(), command.layer(), false);
+    }
+
+    static Result deferDeletion(Step step, Command.DeferSnapshotDeletion command) {
+        return delete(step, command.volume(), command.layer(), true);
+    }
+
+    private static Result delete(Step step, VolumeId id, long layer, boolean allowsClones) {
+        VolumeRecord volume = step.state().volumes().get(id);
         if (volume == null) {
-            return VolumeRules.notFound(step, command.volume());
+            return VolumeRules.notFound(step, id);
         }
-        SnapshotRecord snapshot = volume.layers().snapshots().get(command.layer());
+        SnapshotRecord snapshot = volume.layers().snapshots().get(layer);
         if (snapshot == null) {
             return notFound(step, volume);
         }
@@ -172,7 +178,7 @@ final class SnapshotRules {
                     Reason.IN_USE,
                     start + "is being copied to another pool; try again when the next one is");
         }
-        VolumeRecord clone = cloneOf(step.state(), volume.id(), snapshot.layer());
+        VolumeRecord clone = allowsClones ? null : cloneOf(step.state(), id, layer);
         if (clone != null) {
             return step.rejected(
                     Reason.IN_USE,
@@ -191,7 +197,7 @@ final class SnapshotRules {
     /** Why a volume cannot be deleted with its data; null if it can. */
     static @Nullable Result stillNeeded(Step step, VolumeRecord volume) {
         int snapshots = volume.layers().snapshots().size();
-        if (snapshots > 0 && !volume.isTrashed()) {
+        if (snapshots > 0 && !volume.isInTrash()) {
             return step.rejected(
                     Reason.IN_USE,
                     "volume "
@@ -238,6 +244,9 @@ final class SnapshotRules {
      * @param layer as in {@link ControlState#clonesOf}
      */
     private static String remedy(VolumeRecord clone, VolumeId volume, long layer) {
+        if (clone.isDeleted()) {
+            return ", which is deleted but still has snapshots or clones; delete those first";
+        }
         if (clone.isTrashed()) {
             return ", which is in the trash; purge it first";
         }
@@ -295,10 +304,39 @@ final class SnapshotRules {
         }
         VolumeLayers kept =
                 volume.layers().frozen(command.safetyName(), volume.bytes(), command.millis());
+        return rolledBack(step, volume.with(kept), to);
+    }
+
+    static Result revert(Step step, Command.Revert command) {
+        VolumeRecord volume = step.state().volumes().get(command.volume());
+        if (volume == null || volume.isTrashed()) {
+            return VolumeRules.notFound(step, command.volume());
+        }
+        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
+            return VolumeRules.staleEpoch(step, volume, command.expectedAccessEpoch());
+        }
+        SnapshotRecord to = volume.layers().snapshots().get(command.layer());
+        if (to == null) {
+            return notFound(step, volume);
+        }
+        Result refusal = ImportRules.importInProgress(step, volume);
+        if (refusal == null) {
+            refusal = tooDeep(step, volume.name(), to.layers(volume.id()));
+        }
+        return refusal != null
+                ? refusal
+                : rolledBack(step, volume.with(volume.layers().opened()), to);
+    }
+
+    /**
+     * @param volume with an empty newest layer
+     */
+    private static Result rolledBack(Step step, VolumeRecord volume, SnapshotRecord to) {
         // Grow to the snapshot's size: it would be truncated otherwise, and the hidden part would
         // reappear later.
         VolumeRecord whole = volume.withBytes(Math.max(volume.bytes(), to.bytes()));
-        return step.applied(step.state().withVolume(whole.with(kept.rolledBack(volume.id(), to))));
+        return step.applied(
+                step.state().withVolume(whole.with(volume.layers().rolledBack(volume.id(), to))));
     }
 
     static Result format(Step step, Command.FormatVolume command) {
@@ -335,68 +373,10 @@ final class SnapshotRules {
                                 + name
                                 + " would depend on a chain of "
                                 + below.size()
-                                + " others; copy the data instead");
-    }
-
-    /** The clone is writable immediately, and has the source's pool, chunk size and groups. */
-    static Result clone(Step step, Command.CloneVolume command) {
-        ControlState state = step.state();
-        VolumeRecord source = state.volumes().get(command.source());
-        if (source == null) {
-            return VolumeRules.notFound(step, command.source());
-        }
-        if (source.isTrashed()) {
-            return step.rejected(
-                    Reason.STALE,
-                    "volume " + source.name() + " was deleted meanwhile; restore it first");
-        }
-        SnapshotRecord snapshot = source.layers().snapshots().get(command.layer());
-        if (snapshot == null) {
-            return notFound(step, source);
-        }
-        String problem = VolumeRules.labelProblem(command.name(), command.lun());
-        if (problem != null) {
-            return step.rejected(
-                    Reason.INVALID, "volume " + Names.quoted(command.name()) + ": " + problem);
-        }
-        Result refusal = VolumeRules.nameRefusal(step, command.name());
-        if (refusal == null) {
-            refusal = PoolMoveRules.moveInProgress(step, source);
-        }
-        if (refusal == null) {
-            refusal = VolumeRules.tooMany(step);
-        }
-        if (refusal == null) {
-            refusal = VolumeRules.badPlace(step, command.name(), command.owner(), command.lun());
-        }
-        if (refusal == null) {
-            refusal = tooDeep(step, command.name(), snapshot.layers(source.id()));
-        }
-        if (refusal != null) {
-            return refusal;
-        }
-        VolumeId id = new VolumeId(state.nextVolumeId());
-        VolumeRecord clone =
-                new VolumeRecord(
-                        id,
-                        command.name(),
-                        source.pool(),
-                        snapshot.bytes(),
-                        source.chunkBytes(),
-                        source.logicalBlockBytes(),
-                        source.base(),
-                        VolumeLayers.over(snapshot.layers(source.id())),
-                        VolumeRules.identity(state.clusterId(), id),
-                        command.owner(),
-                        1,
-                        step.index(),
-                        null,
-                        false,
-                        command.lun(),
-                        ReservationTable.EMPTY,
-                        VolumeTraits.NONE.with(source.traits().durability()),
-                        source.key());
-        return step.applied(state.withVolume(clone), id.value());
+                                + (step.state().versions().active() < 2
+                                        ? " others; copy the data instead"
+                                        : " others; delete snapshots that rollbacks have kept, or"
+                                                + " flatten the source, and try again in a minute"));
     }
 
     static Result notFound(Step step, VolumeRecord volume) {

@@ -43,10 +43,35 @@ final class TrashRules {
         return step.applied(withoutMappings(state, volume).withVolume(hidden));
     }
 
+    /** Keeps the record only if something depends on it; its own contents are discarded. */
+    static Result deferDeletion(Step step, Command.DeferVolumeDeletion command) {
+        VolumeRecord volume = step.state().volumes().get(command.volume());
+        if (volume == null || volume.isDeleted()) {
+            return VolumeRules.notFound(step, command.volume());
+        }
+        if (volume.accessEpoch() != command.expectedAccessEpoch()) {
+            return VolumeRules.staleEpoch(step, volume, command.expectedAccessEpoch());
+        }
+        ControlState state = withoutMappings(step.state(), volume);
+        if (volume.layers().snapshots().isEmpty() && state.clonesOf(volume.id(), 0).isEmpty()) {
+            return step.applied(state.withoutVolume(volume.id()));
+        }
+        SortedMap<String, Integer> none = Collections.emptySortedMap();
+        Trashed hidden = new Trashed(command.millis(), -1, 0, none, none);
+        VolumeRecord deleted =
+                volume.withAnyHostLun(-1)
+                        .with(volume.traits().with(Optional.of(hidden)).deleted())
+                        .with(volume.layers().formatted().with(Collections.emptySortedMap()));
+        return step.applied(
+                state.withVolume(deleted)
+                        .withoutSettingsOf(volume.id())
+                        .withImports(state.imports().ended(volume.id())));
+    }
+
     static Result restore(Step step, Command.RestoreVolume command) {
         ControlState state = step.state();
         VolumeRecord volume = state.volumes().get(command.volume());
-        if (volume == null) {
+        if (volume == null || volume.isDeleted()) {
             return VolumeRules.notFound(step, command.volume());
         }
         Trashed trashed = volume.traits().trashed().orElse(null);

@@ -18,7 +18,6 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -195,40 +194,6 @@ public final class VolumeRules {
         return refusal != null
                 ? refusal
                 : step.applied(step.state().withVolume(volume.named(command.name())));
-    }
-
-    static Result label(Step step, Command.LabelVolume command) {
-        VolumeRecord volume = step.state().volumes().get(command.volume());
-        if (volume == null) {
-            return notFound(step, command.volume());
-        }
-        TreeMap<String, String> labels = new TreeMap<>(volume.traits().labels());
-        labels.keySet().removeAll(command.removed());
-        labels.putAll(command.labels());
-        String start = "volume " + volume.name() + ": ";
-        for (var label : command.labels().entrySet()) {
-            if (!Names.isName(label.getKey()) || !Names.isWord(label.getValue(), Limits.NAME_MAX)) {
-                return step.rejected(
-                        Reason.INVALID,
-                        start
-                                + "label "
-                                + Names.quoted(label.getKey())
-                                + "="
-                                + Names.quoted(label.getValue())
-                                + " is not allowed; for the key "
-                                + Names.NAME_RULE
-                                + ", for the value up to "
-                                + Limits.NAME_MAX
-                                + " printable ASCII characters without spaces");
-            }
-        }
-        if (labels.size() > Limits.LABELS_PER_VOLUME_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
-                    start + labels.size() + " labels; use up to " + Limits.LABELS_PER_VOLUME_MAX);
-        }
-        return step.applied(
-                step.state().withVolume(volume.with(volume.traits().withLabels(labels))));
     }
 
     /**
@@ -471,11 +436,11 @@ public final class VolumeRules {
         return java.util.Objects.requireNonNull(state.volumes().get(volume), "a volume");
     }
 
-    private static boolean isSize(long bytes) {
+    static boolean isSize(long bytes) {
         return bytes > 0 && bytes % Sizes.BLOCK_BYTES == 0 && bytes <= Limits.VOLUME_BYTES_MAX;
     }
 
-    private static String sizeProblem(long bytes) {
+    static String sizeProblem(long bytes) {
         return bytes
                 + " bytes; use a positive multiple of "
                 + Sizes.BLOCK_BYTES

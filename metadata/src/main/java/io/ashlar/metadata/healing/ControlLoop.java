@@ -153,6 +153,11 @@ public final class ControlLoop {
     /** Purges a volume with an audit log entry, like an API request. */
     private void purge(ControlState state, Command.PurgeVolume purge, long millis) {
         String name = state.nameOf(purge.volume());
+        VolumeRecord volume = state.volumes().get(purge.volume());
+        String reason =
+                volume != null && volume.isDeleted()
+                        ? " has no snapshots or clones any more"
+                        : " had its time in the trash";
         AdminRequest asked =
                 new AdminRequest(
                         "",
@@ -163,13 +168,13 @@ public final class ControlLoop {
                         "cluster",
                         "",
                         "DELETE /v1/trash/" + purge.volume().value(),
-                        name + " had its time in the trash");
+                        name + reason);
         metadata.submit(
                 new Command.Administer(asked, purge),
                 shard,
                 outcome -> {
                     if (outcome instanceof Outcome.Applied) {
-                        LOG.info("{} is purged: its time in the trash has expired", name);
+                        LOG.info("{}{}, and is purged", name, reason);
                     }
                     onEnd(purge.toString(), problem(outcome));
                 });

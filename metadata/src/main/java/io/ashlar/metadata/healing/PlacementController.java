@@ -117,6 +117,7 @@ public final class PlacementController {
         commands.addAll(JobController.step(situation, moves.uneven, votes, stamp));
         if (!state.recovery().isOpen()) {
             commands.addAll(trashTimes.step(state, nowNanos, CHANGES_MAX));
+            commands.addAll(DeletedVolumes.step(state, stamp, CHANGES_MAX));
         }
         commands.addAll(copyPoints.step(state, nowNanos, CHANGES_MAX));
         return new Plan(moves.taken, volumes(situation, links), commands);

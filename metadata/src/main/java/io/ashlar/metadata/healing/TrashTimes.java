@@ -40,7 +40,7 @@ final class TrashTimes {
         boolean isDue = false;
         for (VolumeRecord volume : state.volumes().values()) {
             Trashed trashed = volume.traits().trashed().orElse(null);
-            if (trashed == null) {
+            if (trashed == null || volume.isDeleted()) {
                 continue;
             }
             Seen seen = new Seen(volume.id(), trashed.millis(), trashed.leftMillis());

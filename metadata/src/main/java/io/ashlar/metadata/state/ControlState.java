@@ -105,6 +105,9 @@ public record ControlState(
     public List<List<LayerSpan>> readersOf(VolumeId volume) {
         List<List<LayerSpan>> readers = new ArrayList<>();
         for (VolumeRecord each : volumes.values()) {
+            if (!each.id().equals(volume) && !each.layers().mentions(volume)) {
+                continue;
+            }
             addIfReads(readers, each.layers().layers(each.id()), volume);
             for (SnapshotRecord snapshot : each.layers().readable()) {
                 addIfReads(readers, snapshot.layers(each.id()), volume);
@@ -136,9 +139,12 @@ public record ControlState(
     }
 
     public static boolean dependsOn(List<LayerSpan> below, VolumeId volume, long layer) {
-        return below.stream()
-                .anyMatch(span ->
-                        span.volume().equals(volume) && (layer == 0 || span.last() == layer));
+        for (LayerSpan span : below) {
+            if (span.volume().equals(volume) && (layer == 0 || span.last() == layer)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public Optional<Pool> poolNamed(String name) {
@@ -237,6 +243,15 @@ public record ControlState(
         return next.done();
     }
 
+    /** Replaces the records of existing volumes. */
+    public ControlState withVolumes(Collection<VolumeRecord> changed) {
+        TreeMap<VolumeId, VolumeRecord> all = new TreeMap<>(volumes);
+        changed.forEach(volume -> all.replace(volume.id(), volume));
+        Draft next = new Draft(this);
+        next.volumes = Collections.unmodifiableSortedMap(all);
+        return next.done();
+    }
+
     public ControlState withoutVolume(VolumeId volume) {
         TreeMap<VolumeId, VolumeRecord> left = new TreeMap<>(volumes);
         left.remove(volume);
@@ -246,9 +261,15 @@ public record ControlState(
         });
         Draft next = new Draft(this);
         next.volumes = Collections.unmodifiableSortedMap(left);
+        next.imports = imports.without(volume);
+        return next.done().withoutSettingsOf(volume);
+    }
+
+    /** A copy in which the volume has no QoS limits and is in no schedule. */
+    public ControlState withoutSettingsOf(VolumeId volume) {
+        Draft next = new Draft(this);
         next.qos = qos.with(volume, QosLimits.NONE);
         next.schedules = schedulesWithout(volume);
-        next.imports = imports.without(volume);
         return next.done();
     }
 

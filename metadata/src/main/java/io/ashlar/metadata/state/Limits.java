@@ -27,6 +27,7 @@ public final class Limits {
     public static final int VOLUMES_MAX = 65_536;
 
     public static final int LABELS_PER_VOLUME_MAX = 32;
+    public static final int LABELS_PER_SNAPSHOT_MAX = 16;
 
     /** Bytes of one volume: 1 PiB. */
     public static final long VOLUME_BYTES_MAX = 1L << 50;

@@ -3,7 +3,11 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * A volume's contents as they were when a layer was frozen.
@@ -14,7 +18,9 @@ import java.util.List;
  * @param below the spans that supply blocks missing from those layers, newest first
  * @param bytes the volume's size then
  * @param millis when it was requested, since 1970, by the wall clock of the node that received the
- *     request @param isProtected whether it must be unprotected before deletion
+ *     request
+ * @param isProtected whether it must be unprotected before deletion
+ * @param labels set by operators, by key
  */
 public record SnapshotRecord(
         String name,
@@ -23,7 +29,20 @@ public record SnapshotRecord(
         List<LayerSpan> below,
         long bytes,
         long millis,
-        boolean isProtected) {
+        boolean isProtected,
+        SortedMap<String, String> labels) {
+    /** Without labels. */
+    public SnapshotRecord(
+            String name,
+            long layer,
+            long since,
+            List<LayerSpan> below,
+            long bytes,
+            long millis,
+            boolean isProtected) {
+        this(name, layer, since, below, bytes, millis, isProtected, Collections.emptySortedMap());
+    }
+
     /** The spans that a read of it consults, newest first. */
     public List<LayerSpan> layers(VolumeId volume) {
         List<LayerSpan> layers = new ArrayList<>(1 + below.size());
@@ -37,10 +56,24 @@ public record SnapshotRecord(
      * the one before.
      */
     SnapshotRecord moved(long first) {
-        return new SnapshotRecord(name, layer, first, List.of(), bytes, millis, isProtected);
+        return new SnapshotRecord(
+                name, layer, first, List.of(), bytes, millis, isProtected, labels);
+    }
+
+    /** A copy with other spans for the same contents. */
+    SnapshotRecord withSpans(VolumeId volume, UnaryOperator<List<LayerSpan>> change) {
+        List<LayerSpan> spans = change.apply(layers(volume));
+        List<LayerSpan> lower = List.copyOf(spans.subList(1, spans.size()));
+        long first = spans.getFirst().first();
+        return new SnapshotRecord(name, layer, first, lower, bytes, millis, isProtected, labels);
+    }
+
+    public SnapshotRecord withLabels(SortedMap<String, String> others) {
+        SortedMap<String, String> copy = Collections.unmodifiableSortedMap(new TreeMap<>(others));
+        return new SnapshotRecord(name, layer, since, below, bytes, millis, isProtected, copy);
     }
 
     public SnapshotRecord with(String newName, boolean protect) {
-        return new SnapshotRecord(newName, layer, since, below, bytes, millis, protect);
+        return new SnapshotRecord(newName, layer, since, below, bytes, millis, protect, labels);
     }
 }

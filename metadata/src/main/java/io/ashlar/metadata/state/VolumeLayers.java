@@ -9,7 +9,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +115,46 @@ public record VolumeLayers(
             }
         }
         return all;
+    }
+
+    /** Whether it, a snapshot or a copy point has a span of that volume below its own layers. */
+    public boolean mentions(VolumeId volume) {
+        if (ControlState.dependsOn(below, volume, 0)) {
+            return true;
+        }
+        for (SnapshotRecord snapshot : snapshots.values()) {
+            if (ControlState.dependsOn(snapshot.below(), volume, 0)) {
+                return true;
+            }
+        }
+        return copyPoints.values().stream().anyMatch(point -> point.dependsOn(volume));
+    }
+
+    /** Replaces the spans of the volume, its snapshots and its copy points by equivalent ones. */
+    public VolumeLayers withSpans(VolumeId volume, UnaryOperator<List<LayerSpan>> change) {
+        List<LayerSpan> spans = change.apply(layers(volume));
+        TreeMap<Long, SnapshotRecord> all = new TreeMap<>(snapshots);
+        all.replaceAll((_, snapshot) -> snapshot.withSpans(volume, change));
+        TreeMap<Long, CopyPointRecord> points = new TreeMap<>(copyPoints);
+        points.replaceAll((_, point) ->
+                new CopyPointRecord(
+                        point.contents().withSpans(volume, change), point.key(), point.isOver()));
+        return new VolumeLayers(
+                newest,
+                spans.getFirst().first(),
+                List.copyOf(spans.subList(1, spans.size())),
+                Collections.unmodifiableSortedMap(all),
+                Collections.unmodifiableSortedMap(points));
+    }
+
+    /** The volumes with a span below its own layers or those of a snapshot; may include itself. */
+    public SortedSet<VolumeId> sources() {
+        SortedSet<VolumeId> sources = new TreeSet<>();
+        below.forEach(span -> sources.add(span.volume()));
+        for (SnapshotRecord snapshot : readable()) {
+            snapshot.below().forEach(span -> sources.add(span.volume()));
+        }
+        return sources;
     }
 
     /** Freezes the newest layer as a snapshot, and opens the next. */

@@ -135,8 +135,19 @@ public record VolumeRecord(
         return next.done();
     }
 
+    /** Whether it is hidden from hosts and lists: in the trash, or deleted. */
     public boolean isTrashed() {
         return traits.trashed().isPresent();
+    }
+
+    /** Whether it can be restored from the trash. */
+    public boolean isInTrash() {
+        return isTrashed() && !isDeleted();
+    }
+
+    /** Whether it is deleted, and its record is kept only for its snapshots and clones. */
+    public boolean isDeleted() {
+        return traits.isDeleted();
     }
 
     /** The same volume with other traits. */

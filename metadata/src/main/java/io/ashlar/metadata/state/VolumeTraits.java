@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /**
  * Attributes of a volume that its data does not depend on.
@@ -11,9 +12,15 @@ import java.util.TreeMap;
  * @param labels set by operators, by key
  * @param trashed present while it is in the trash, unmapped but with its data
  * @param durability the guarantee behind an acknowledged write; it can only be increased
+ * @param origin the id of the snapshot, or the identity of the volume, that it was cloned from
+ * @param isDeleted whether its deletion is deferred; {@code trashed} is present then
  */
 public record VolumeTraits(
-        SortedMap<String, String> labels, Optional<Trashed> trashed, Durability durability) {
+        SortedMap<String, String> labels,
+        Optional<Trashed> trashed,
+        Durability durability,
+        Optional<UUID> origin,
+        boolean isDeleted) {
     public static final VolumeTraits NONE =
             new VolumeTraits(Collections.emptySortedMap(), Optional.empty(), Durability.SYNC);
 
@@ -51,15 +58,29 @@ public record VolumeTraits(
         labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
     }
 
+    /** With only the attributes of format version 1. */
+    public VolumeTraits(
+            SortedMap<String, String> labels, Optional<Trashed> trashed, Durability durability) {
+        this(labels, trashed, durability, Optional.empty(), false);
+    }
+
     public VolumeTraits withLabels(SortedMap<String, String> newLabels) {
-        return new VolumeTraits(newLabels, trashed, durability);
+        return new VolumeTraits(newLabels, trashed, durability, origin, isDeleted);
     }
 
     public VolumeTraits with(Optional<Trashed> now) {
-        return new VolumeTraits(labels, now, durability);
+        return new VolumeTraits(labels, now, durability, origin, isDeleted);
     }
 
     public VolumeTraits with(Durability promised) {
-        return new VolumeTraits(labels, trashed, promised);
+        return new VolumeTraits(labels, trashed, promised, origin, isDeleted);
+    }
+
+    public VolumeTraits withOrigin(Optional<UUID> source) {
+        return new VolumeTraits(labels, trashed, durability, source, isDeleted);
+    }
+
+    public VolumeTraits deleted() {
+        return new VolumeTraits(labels, trashed, durability, origin, true);
     }
 }

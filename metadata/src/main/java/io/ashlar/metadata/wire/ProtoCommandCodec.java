@@ -1,6 +1,7 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
@@ -40,6 +41,24 @@ public final class ProtoCommandCodec {
                             .setInSyncMin(inSyncMin);
             case Command.RaiseInSyncMin(int pool) ->
                     message.getRaiseInSyncMinBuilder().setPool(pool);
+            case Command.CreateLabeled c -> message.setCreateLabeled(ProtoVolumeCodec.toMessage(c));
+            case Command.CreateClone c -> message.setCreateClone(ProtoVolumeCodec.toMessage(c));
+            case Command.LabelSnapshot c -> message.setLabelSnapshot(ProtoVolumeCodec.toMessage(c));
+            case Command.JoinSpans c -> message.setJoinSpans(ProtoVolumeCodec.toMessage(c));
+            case Command.DeferVolumeDeletion(var volume, long epoch, long millis) ->
+                    message.getDeferVolumeDeletionBuilder()
+                            .setVolume(volume.value())
+                            .setExpectedAccessEpoch(epoch)
+                            .setMillis(millis);
+            case Command.DeferSnapshotDeletion(var volume, long layer) ->
+                    message.getDeferSnapshotDeletionBuilder()
+                            .setVolume(volume.value())
+                            .setLayer(layer);
+            case Command.Revert(var volume, long epoch, long layer) ->
+                    message.getRevertBuilder()
+                            .setVolume(volume.value())
+                            .setExpectedAccessEpoch(epoch)
+                            .setLayer(layer);
             case Command.MoveReplica c -> message.setMoveReplica(ProtoDeviceCodec.toMessage(c));
             case Command.NoteScrubs(var primary, var marks) ->
                     message.getNoteScrubsBuilder()
@@ -69,6 +88,24 @@ public final class ProtoCommandCodec {
                             message.getSetReplicas().getInSyncMin());
             case RAISE_IN_SYNC_MIN ->
                     new Command.RaiseInSyncMin(message.getRaiseInSyncMin().getPool());
+            case CREATE_LABELED -> ProtoVolumeCodec.read(message.getCreateLabeled());
+            case CREATE_CLONE -> ProtoVolumeCodec.read(message.getCreateClone());
+            case LABEL_SNAPSHOT -> ProtoVolumeCodec.read(message.getLabelSnapshot());
+            case JOIN_SPANS -> ProtoVolumeCodec.read(message.getJoinSpans());
+            case DEFER_VOLUME_DELETION ->
+                    new Command.DeferVolumeDeletion(
+                            new VolumeId(message.getDeferVolumeDeletion().getVolume()),
+                            message.getDeferVolumeDeletion().getExpectedAccessEpoch(),
+                            message.getDeferVolumeDeletion().getMillis());
+            case DEFER_SNAPSHOT_DELETION ->
+                    new Command.DeferSnapshotDeletion(
+                            new VolumeId(message.getDeferSnapshotDeletion().getVolume()),
+                            message.getDeferSnapshotDeletion().getLayer());
+            case REVERT ->
+                    new Command.Revert(
+                            new VolumeId(message.getRevert().getVolume()),
+                            message.getRevert().getExpectedAccessEpoch(),
+                            message.getRevert().getLayer());
             case MOVE_REPLICA -> ProtoDeviceCodec.read(message.getMoveReplica());
             case NOTE_SCRUBS ->
                     new Command.NoteScrubs(

@@ -44,6 +44,7 @@ public final class ProtoStateCodec {
         }
         message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
+        message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
         return message.build();
     }
 
@@ -61,6 +62,7 @@ public final class ProtoStateCodec {
         state =
                 state.withJobs(
                         state.jobs().withScrubs(ProtoScrubCodec.read(message.getScrubsList())));
+        state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
         return state;
     }

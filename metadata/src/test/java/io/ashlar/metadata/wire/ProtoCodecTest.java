@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.UnknownFieldSet;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
@@ -24,6 +26,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +50,36 @@ class ProtoCodecTest {
                             new DeviceId(new UUID(6, 7))),
                     new Command.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
                     new Command.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
+                    new Command.CreateLabeled(
+                            new Command.TakeSnapshots(
+                                    List.of(new Command.TakeSnapshots.Part(new VolumeId(1), 2)),
+                                    "daily",
+                                    1000),
+                            new TreeMap<>(Map.of("app", "db"))),
+                    new Command.CreateClone(
+                            "copy",
+                            new VolumeId(1),
+                            2,
+                            3,
+                            new UUID(4, 5),
+                            8192,
+                            new ProcessId(new NodeId(6), 7),
+                            -1,
+                            true,
+                            new TreeMap<>(Map.of("app", "db"))),
+                    new Command.LabelSnapshot(
+                            new VolumeId(1),
+                            2,
+                            new TreeMap<>(Map.of("app", "db")),
+                            new TreeSet<>(List.of("old"))),
+                    new Command.DeferVolumeDeletion(new VolumeId(1), 2, 1000),
+                    new Command.DeferSnapshotDeletion(new VolumeId(1), 2),
+                    new Command.Revert(new VolumeId(1), 2, 3),
+                    new Command.JoinSpans(
+                            new VolumeId(1),
+                            2,
+                            64,
+                            List.of(new LayerSpan(new VolumeId(1), 3, 4, 5, 6))),
                     new Command.SetVoters(5),
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),

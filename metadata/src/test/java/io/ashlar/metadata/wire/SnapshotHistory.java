@@ -463,6 +463,7 @@ final class SnapshotHistory {
         state = state.withVersions(state.versions().withActive(2));
         state = state.withAdministration(state.administration().withVoters(3));
         state = withSplitPool(state);
+        state = withVolumeExtras(state);
         state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
         NodeRecord node = Fixture.node(66, 1, "rack", 2);
         state =
@@ -472,6 +473,25 @@ final class SnapshotHistory {
         return after(
                 new Snapshot(state, snapshot.sessions()),
                 new Command.IssueToken(token, "c".repeat(64)));
+    }
+
+    private static ControlState withVolumeExtras(ControlState state) {
+        VolumeRecord volume =
+                state.volumes().values().stream()
+                        .filter(each -> !each.layers().snapshots().isEmpty())
+                        .findFirst()
+                        .orElseThrow();
+        volume = volume.with(volume.traits().withOrigin(Optional.of(new UUID(8, 9))));
+        return after(
+                        new Snapshot(
+                                state.withVolume(volume), new SessionImage(0, new TreeMap<>())),
+                        new Command.LabelSnapshot(
+                                volume.id(),
+                                volume.layers().snapshots().firstKey(),
+                                new TreeMap<>(Map.of("app", "db")),
+                                new TreeSet<>()),
+                        new Command.DeferVolumeDeletion(volume.id(), volume.accessEpoch(), 1000))
+                .state();
     }
 
     private static ControlState withSplitPool(ControlState state) {

@@ -849,6 +849,16 @@ public final class CommandCodec {
         };
     }
 
+    /** Reads a command of format version 1 within a later one, which limits the nesting. */
+    public static Command readNested(ByteBuf in) {
+        Wire.need(in, 1);
+        int kind = in.getUnsignedByte(in.readerIndex());
+        if (kind == PROTOBUF || kind == ADMINISTER || kind == ADMINISTER_WITH_TOKEN) {
+            throw new WireFormatException("a nested command of kind " + kind);
+        }
+        return read(in);
+    }
+
     private static Command.ChangeSettings readSettingsAndAlua(ByteBuf in) {
         ClusterSettings expected = JobCodec.readSettings(in);
         ClusterSettings wanted = JobCodec.readSettings(in);

@@ -1,0 +1,53 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.state.SpanJoins;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shortens chains of spans (docs/protocol.md, "Joined spans"). */
+public final class SpanRules {
+    private SpanRules() {}
+
+    /** An import, a pool move and a flatten refer to the volume's spans as they are. */
+    public static boolean mayJoin(ControlState state, VolumeRecord volume) {
+        return !state.recovery().isOpen()
+                && !state.imports().running().containsKey(volume.id())
+                && PoolMoves.of(state, volume.id()).isEmpty()
+                && !JobRules.isOpen(
+                        state,
+                        job -> job instanceof JobKind.Flatten(var id, _) && id.equals(volume.id()));
+    }
+
+    /** No reader's contents change, so no owner has to hold I/O. */
+    static Result join(Step step, Command.JoinSpans command) {
+        ControlState state = step.state();
+        VolumeRecord volume = state.volumes().get(command.volume());
+        if (volume == null) {
+            return VolumeRules.notFound(step, command.volume());
+        }
+        Pool pool = state.pools().get(volume.pool());
+        if (pool == null
+                || pool.id() != command.pool()
+                || pool.pgCount() != command.groups()
+                || !mayJoin(state, volume)) {
+            return step.rejected(
+                    Reason.STALE,
+                    "volume " + volume.name() + " or its pool has changed; ask the groups again");
+        }
+        SpanJoins joins = new SpanJoins(volume.id(), command.vacancies());
+        List<VolumeRecord> changed = new ArrayList<>();
+        for (VolumeRecord each : state.volumes().values()) {
+            if (each.id().equals(volume.id()) || each.layers().mentions(volume.id())) {
+                changed.add(each.with(each.layers().withSpans(each.id(), joins::apply)));
+            }
+        }
+        return step.applied(state.withVolumes(changed));
+    }
+}
