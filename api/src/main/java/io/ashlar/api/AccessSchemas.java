@@ -14,18 +14,22 @@ public final class AccessSchemas {
             String role,
             String created,
             @Nullable String expires,
-            @Nullable String createdBy) {}
+            @Nullable String createdBy,
+            @Nullable String project) {}
 
     /**
      * Who the caller is.
      *
      * @param token its name; absent if the API is open
      */
-    public record Identity(String role, @Nullable String token) {}
+    public record Identity(String role, @Nullable String token, @Nullable String project) {}
 
     /** A request for an API token. */
     public record CreateToken(
-            @Nullable String name, @Nullable String role, @Nullable Long lifetimeSeconds) {}
+            @Nullable String name,
+            @Nullable String role,
+            @Nullable Long lifetimeSeconds,
+            @Nullable String project) {}
 
     /** A token that was just created. Its secret is not shown again. */
     public record NewToken(Token token, String secret, String caFingerprint) {}

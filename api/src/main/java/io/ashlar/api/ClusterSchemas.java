@@ -39,6 +39,7 @@ public final class ClusterSchemas {
      * @param lostLinks broken links between live nodes; absent if there are none
      * @param formats the active versions; absent from earlier releases
      * @param copying absent while no replicas are being copied between nodes
+     * @param subsystemNqn the NVMe subsystem's name; absent if no node has an NVMe portal
      */
     public record Status(
             UUID cluster,
@@ -58,7 +59,8 @@ public final class ClusterSchemas {
             @Nullable List<Job> jobs,
             @Nullable List<NodeSchemas.LostLink> lostLinks,
             UpgradeSchemas.@Nullable Formats formats,
-            @Nullable Copying copying) {}
+            @Nullable Copying copying,
+            @Nullable String subsystemNqn) {}
 
     /**
      * The remaining work of rebuilds, drains and rebalances. Sizes are estimates.

@@ -11,14 +11,23 @@ public final class HostSchemas {
      * A volume mapped to a host.
      *
      * @param group the host group that it comes from; absent if it is the host's own
+     * @param readOnly true, or absent
+     * @param exclusive true, or absent
      */
-    public record Mapping(String host, String volume, int lun, @Nullable String group) {}
+    public record Mapping(
+            String host,
+            String volume,
+            int lun,
+            @Nullable String group,
+            @Nullable Boolean readOnly,
+            @Nullable Boolean exclusive) {}
 
     /** A host group, whose hosts see its volumes. */
     public record HostGroup(String name, List<String> hosts, List<GroupMapping> mappings) {}
 
     /** A volume mapped to the hosts of a group, or to every host. */
-    public record GroupMapping(String volume, int lun) {}
+    public record GroupMapping(
+            String volume, int lun, @Nullable Boolean readOnly, @Nullable Boolean exclusive) {}
 
     /** How a host authenticates: not at all, one-way or mutually. */
     public enum Chap {
@@ -34,6 +43,8 @@ public final class HostSchemas {
      * @param nqns other names, by which it connects with NVMe
      * @param dhchap how it authenticates over NVMe with DH-HMAC-CHAP
      * @param tls whether it must connect over NVMe with TLS
+     * @param fenced true if it has no access to any volume, or absent
+     * @param project absent if it is in none, and for that project's own tokens
      */
     public record Host(
             String name,
@@ -41,7 +52,9 @@ public final class HostSchemas {
             List<Mapping> mappings,
             @Nullable List<String> nqns,
             @Nullable Chap dhchap,
-            @Nullable Boolean tls) {}
+            @Nullable Boolean tls,
+            @Nullable Boolean fenced,
+            @Nullable String project) {}
 
     /**
      * An iSCSI session or an NVMe controller.
@@ -100,5 +113,9 @@ public final class HostSchemas {
     }
 
     /** Request: a new mapping; without {@code lun} the lowest free one is taken. */
-    public record MapVolume(@Nullable Integer lun) {}
+    public record MapVolume(
+            @Nullable Integer lun,
+            @Nullable Boolean readOnly,
+            @Nullable Boolean exclusive,
+            @Nullable Boolean avoidLunReuse) {}
 }

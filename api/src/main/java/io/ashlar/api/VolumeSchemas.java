@@ -69,6 +69,7 @@ public final class VolumeSchemas {
             int owner,
             long accessEpoch,
             @Nullable Integer anyHostLun,
+            @Nullable Boolean anyHostReadOnly,
             List<HostSchemas.Mapping> mappings,
             long chunks,
             SortedMap<Integer, Long> primaries,

@@ -1,5 +1,6 @@
 package io.ashlar.cli;
 
+import io.ashlar.cli.commands.ProjectCommand;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.commands.ApiCommand;
@@ -77,6 +78,7 @@ public final class Main implements Runnable {
                             Map.entry("key", KeyCommand.class),
                             Map.entry("recovery", RecoveryCommand.class),
                             Map.entry("token", TokenCommand.class),
+                            Map.entry("project", ProjectCommand.class),
                             Map.entry("login", LoginCommand.class),
                             Map.entry("logout", LoginCommand.Logout.class),
                             Map.entry("pool", PoolCommand.class),

@@ -88,6 +88,7 @@ public final class RamVolumeService implements VolumeService {
                     info.logicalBlockBytes(),
                     info.identity(),
                     isProtected(),
+                    info.isReadOnly(),
                     info.explicitAlua(),
                     info.atomicBytes(),
                     info.hasCache());
@@ -226,6 +227,7 @@ public final class RamVolumeService implements VolumeService {
                                 blockBytes,
                                 new UUID(clusterId.getMostSignificantBits(), id.value()),
                                 isProtected,
+                                false,
                                 explicitAlua,
                                 1 << 20,
                                 hasCache)));

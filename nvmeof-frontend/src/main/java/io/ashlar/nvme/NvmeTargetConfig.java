@@ -1,5 +1,6 @@
 package io.ashlar.nvme;
 
+import java.util.UUID;
 import io.ashlar.common.Check;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -37,5 +38,10 @@ public record NvmeTargetConfig(
                 "subsystem name %s is no NQN of at most 223 characters",
                 subsystem);
         Check.argument(connectionsMax > 0, "at least one connection must be allowed");
+    }
+
+    /** The name of a cluster's subsystem, which is the same on every node. */
+    public static String subsystemNqn(UUID cluster) {
+        return "nqn.2026-11.io.ashlar:" + cluster;
     }
 }

@@ -82,7 +82,16 @@ final class MemoryVolumes implements VolumeService {
         volumes.put(
                 volumes.size(),
                 new VolumeInfo(
-                        id, "v" + id, bytes, blockBytes, identity, false, false, 1 << 20, false));
+                        id,
+                        "v" + id,
+                        bytes,
+                        blockBytes,
+                        identity,
+                        false,
+                        false,
+                        false,
+                        1 << 20,
+                        false));
         contents.put(id, new byte[(int) bytes]);
         return id;
     }

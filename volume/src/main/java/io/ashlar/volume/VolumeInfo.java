@@ -13,6 +13,7 @@ import java.util.UUID;
  * @param identity derived from the cluster and volume ids, so it is permanent and equal on every
  *     node. The NAA, EUI-64 and serial number are derived from it
  * @param isProtected whether a host has write-protected it for all hosts
+ * @param isReadOnly whether it is mapped read-only to this host
  * @param explicitAlua whether hosts may choose its owner (SET TARGET PORT GROUPS)
  * @param atomicBytes a power of two. A write within one aligned unit of this size is atomic, for
  *     reads on any path and across any failure, including that of all nodes
@@ -26,6 +27,12 @@ public record VolumeInfo(
         int logicalBlockBytes,
         UUID identity,
         boolean isProtected,
+        boolean isReadOnly,
         boolean explicitAlua,
         int atomicBytes,
-        boolean hasCache) {}
+        boolean hasCache) {
+    /** Whether this host's writes are refused, for either reason. */
+    public boolean isWriteProtected() {
+        return isProtected || isReadOnly;
+    }
+}

@@ -1,5 +1,7 @@
 package io.ashlar.volume;
 
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -66,7 +68,9 @@ final class FakeLog {
                         Versions.INITIAL.withActive(FormatVersion.NEWEST.number()),
                         Recovery.NONE,
                         ImportBook.EMPTY,
-                        Access.EMPTY));
+                        Access.EMPTY,
+                        MappingBook.EMPTY,
+                        Projects.EMPTY));
     }
 
     ControlState newest() {
@@ -160,7 +164,9 @@ final class FakeLog {
                         state.versions(),
                         state.recovery(),
                         state.imports(),
-                        state.access()));
+                        state.access(),
+                        state.mappingBook(),
+                        state.projects()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 
@@ -220,6 +226,11 @@ final class FakeLog {
                     Command.FormatVolume _,
                     Command.BeginImport _,
                     Command.FinishImport _,
+                    Command.UnmapVolume _,
+                    Command.MapWithMode _,
+                    Command.FenceHost _,
+                    Command.CreateProject _,
+                    Command.RenameVolume _,
                     Command.LimitVolume _,
                     Command.LimitPool _ -> {
                 ControlStateMachine.Result result =

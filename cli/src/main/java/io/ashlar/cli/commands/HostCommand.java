@@ -22,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** {@code ashlar host}. */
 @Command(
         name = "host",
-        description = "Create, list, show and delete hosts, and set their secrets and keys.")
+        description = "Create, list, show, fence and delete hosts, and set their secrets and keys.")
 public final class HostCommand {
     private static final String PATH = "/v1/hosts/";
 
@@ -324,6 +324,36 @@ public final class HostCommand {
                             + " has an NVMe key and no CHAP secret, so it cannot log in over iSCSI;"
                             + " if it needs to, set a secret with 'ashlar host chap'");
         }
+    }
+
+    @Command(
+            name = "fence",
+            description = {
+                "Take all access from a host, and keep its mappings.",
+                "The command returns when none of the host's I/O can take effect any more, through any node. Its reservations are kept."
+            })
+    void fence(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("take all volumes away from host " + host, false),
+                "PUT",
+                PATH + ApiClient.segment(host) + "/fence",
+                null,
+                _ -> "host " + host + " is fenced\n");
+    }
+
+    @Command(name = "unfence", description = "Give a fenced host access to its volumes again.")
+    void unfence(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change("DELETE", PATH + ApiClient.segment(host) + "/fence", null);
+        connection.print(json, () -> "host " + host + " is not fenced\n");
     }
 
     @Command(name = "delete", description = "Delete a host that has no mappings, and its secrets.")

@@ -50,10 +50,19 @@ public final class TokenCommand {
                             names = "--expires",
                             paramLabel = "TIME",
                             description = "Its lifetime, such as 90d; default: unlimited.")
-                    @Nullable String expires) {
+                    @Nullable String expires,
+            @Option(
+                            names = "--project",
+                            paramLabel = "PROJECT",
+                            description =
+                                    "Limit it to this project; its name becomes PROJECT:NAME.")
+                    @Nullable String project) {
         var wanted =
                 new AccessSchemas.CreateToken(
-                        name, role.name().toLowerCase(Locale.ROOT), seconds(connection, expires));
+                        name,
+                        role.name().toLowerCase(Locale.ROOT),
+                        seconds(connection, expires),
+                        project);
         ApiClient client = connection.client();
         JsonNode json = client.change("POST", PATH, wanted);
         connection.print(

@@ -311,7 +311,11 @@ public final class VolumeCommand {
             @Mixin Confirmation confirmation,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(names = "--now", description = "Delete its data immediately and permanently.")
-                    boolean now) {
+                    boolean now,
+            @Option(
+                            names = "--if-unmapped",
+                            description = "Refuse if the volume is mapped to any host.")
+                    boolean ifUnmapped) {
         boolean isFinal = now || (confirmation.showsAction() && !hasTrash(connection));
         confirmation.change(
                 connection,
@@ -322,7 +326,10 @@ public final class VolumeCommand {
                                 + (confirmation.showsAction() ? seenBy(connection, name) : ""),
                         true),
                 "DELETE",
-                PATH + ApiClient.segment(name) + (now ? "?now=true" : ""),
+                PATH
+                        + ApiClient.segment(name)
+                        + (now ? "?now=true" : "")
+                        + (ifUnmapped ? (now ? "&" : "?") + "ifUnmapped=true" : ""),
                 null,
                 _ -> "volume " + name + " deleted\n");
     }
@@ -562,10 +569,14 @@ public final class VolumeCommand {
 
     @Command(
             name = "map",
-            description = "Map a volume to a host, to a host group, or to every host.")
+            description =
+                    "Map a volume or a snapshot to a host, to a host group, or to every host.")
     void map(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "NAME", description = "The volume.") String name,
+            @Parameters(
+                            paramLabel = "NAME",
+                            description = "The volume, or VOLUME@SNAPSHOT, which is read-only.")
+                    String name,
             @Parameters(
                             paramLabel = "HOST",
                             arity = "0..1",
@@ -584,12 +595,10 @@ public final class VolumeCommand {
                             names = "--lun",
                             paramLabel = "LUN",
                             description = "LUN; default: the lowest free one.")
-                    @Nullable Integer lun) {
+                    @Nullable Integer lun,
+            @Mixin MappingOptions options) {
         Viewer viewer = Viewer.of(connection, host, group, anyHost);
-        JsonNode json =
-                connection
-                        .client()
-                        .change("PUT", viewer.path(name), new HostSchemas.MapVolume(lun));
+        JsonNode json = connection.client().change("PUT", viewer.path(name), options.request(lun));
         connection.print(
                 json,
                 () ->

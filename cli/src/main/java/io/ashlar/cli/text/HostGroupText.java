@@ -25,7 +25,11 @@ public final class HostGroupText {
         Table hosts = new Table("HOST");
         group.hosts().forEach(host -> hosts.row(host));
         Table volumes = new Table("VOLUME", "LUN");
-        group.mappings().forEach(m -> volumes.row(m.volume(), m.lun()));
+        group.mappings()
+                .forEach(m ->
+                        volumes.row(
+                                m.volume(),
+                                m.lun() + StatusText.mode(m.readOnly(), m.exclusive())));
         return "host group  " + group.name() + "\n\n" + hosts.render() + "\n" + volumes.render();
     }
 }

@@ -34,6 +34,9 @@ public final class StatusText {
         }
         text.append('\n');
         text.append("target    ").append(status.target()).append('\n');
+        if (status.subsystemNqn() != null) {
+            text.append("subsystem ").append(status.subsystemNqn()).append('\n');
+        }
         text.append("leader    ")
                 .append(status.leader() == null ? "none known" : "node " + status.leader())
                 .append(", term ")
@@ -343,7 +346,7 @@ public final class StatusText {
 
     private static String attachedBy(VolumeSchemas.Volume volume) {
         if (volume.anyHostLun() != null) {
-            return "any host, LUN " + volume.anyHostLun();
+            return "any host, LUN " + volume.anyHostLun() + mode(volume.anyHostReadOnly(), null);
         }
         int hosts = volume.mappings().size();
         return hosts == 0 ? "nobody" : hosts + (hosts == 1 ? " host" : " hosts");
@@ -450,9 +453,19 @@ public final class StatusText {
 
     static String mappings(List<HostSchemas.Mapping> mappings) {
         Table table = new Table("HOST", "VOLUME", "LUN", "GROUP");
-        mappings.forEach(
-                m -> table.row(m.host(), m.volume(), m.lun(), m.group() == null ? "-" : m.group()));
+        mappings.forEach(m ->
+                table.row(
+                        m.host(),
+                        m.volume(),
+                        m.lun() + mode(m.readOnly(), m.exclusive()),
+                        m.group() == null ? "-" : m.group()));
         return table.render();
+    }
+
+    /** Follows a mapping's LUN; empty for the default mode. */
+    static String mode(@Nullable Boolean readOnly, @Nullable Boolean exclusive) {
+        return (Boolean.TRUE.equals(readOnly) ? ", read-only" : "")
+                + (Boolean.TRUE.equals(exclusive) ? ", exclusive" : "");
     }
 
     public static String pools(List<VolumeSchemas.Pool> pools) {
@@ -482,10 +495,15 @@ public final class StatusText {
         Table table = new Table("HOST", "CHAP", "VOLUMES");
         for (HostSchemas.Host host : hosts) {
             table.row(
-                    host.name(),
+                    host.name() + (Boolean.TRUE.equals(host.fenced()) ? " (fenced)" : ""),
                     chap(host.chap()),
                     host.mappings().stream()
-                            .map(m -> m.volume() + " (LUN " + m.lun() + ")")
+                            .map(m ->
+                                    m.volume()
+                                            + " (LUN "
+                                            + m.lun()
+                                            + mode(m.readOnly(), m.exclusive())
+                                            + ")")
                             .collect(Collectors.joining(", ")));
         }
         return table.render();
@@ -494,6 +512,10 @@ public final class StatusText {
     public static String host(HostSchemas.Host host) {
         return "host  "
                 + host.name()
+                + (host.project() == null ? "" : ", in project " + host.project())
+                + (Boolean.TRUE.equals(host.fenced())
+                        ? " (fenced: it has no access to any volume)"
+                        : "")
                 + "\nCHAP  "
                 + chap(host.chap())
                 + (host.nqns() == null || host.nqns().isEmpty()

@@ -14,7 +14,11 @@ public record StreamKey(Secret key, Sealed sealed) {
 
     /** Generates a random key. */
     public static StreamKey create(ClusterKeys keys) {
-        Secret key = ClusterKeys.newKey();
+        return of(keys, ClusterKeys.newKey());
+    }
+
+    /** Seals the given key. */
+    public static StreamKey of(ClusterKeys keys, Secret key) {
         return new StreamKey(key, keys.seal(PURPOSE, key.reveal()));
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.Access;
@@ -32,7 +34,21 @@ final class AccessRules {
     static Result createToken(Step step, ApiToken token) {
         Access access = step.state().access();
         String name = Names.quoted(token.name());
-        if (!Names.isName(token.name())) {
+        if (step.state().projects().all().containsKey(Projects.projectOf(token.name()))
+                && token.role() == Role.ADMIN) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "a project's token cannot be an admin; use the role operator or viewer");
+        }
+        if (step.state().projects().admits(token.name())
+                && token.name().length() > Limits.NAME_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "the token's name is too long; use up to "
+                            + Limits.NAME_MAX
+                            + " characters, including the project's name");
+        }
+        if (!step.state().projects().admits(token.name())) {
             return step.rejected(
                     Reason.INVALID, name + " is not a valid token name; " + Names.NAME_RULE);
         }

@@ -1,5 +1,8 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
@@ -803,14 +806,72 @@ public sealed interface Command {
     record FinishRecovery() implements Command {}
 
     /**
+     * Maps a volume, and returns the LUN. A mapping that exists must have the same mode.
+     *
+     * @param lun -1 for the lowest free one
+     * @param avoidsFreedLuns whether -1 skips the LUNs that the target's hosts have lost recently
+     */
+    record MapWithMode(
+            MappingTarget target,
+            VolumeId volume,
+            int lun,
+            MappingMode mode,
+            boolean avoidsFreedLuns)
+            implements Version2 {}
+
+    /**
+     * Maps a snapshot through its view, an internal clone, and returns the LUN.
+     *
+     * @param mapping names the snapshot's volume, and must be read-only
+     * @param owner of the view, if that has to be created
+     */
+    record MapSnapshot(MapWithMode mapping, long layer, ProcessId owner) implements Version2 {}
+
+    /** Takes all access from a host, or gives it back. Its mappings are kept. */
+    record FenceHost(String host, boolean isFenced) implements Version2 {}
+
+    /** Applies a change only if it removes no mapping, as deleting a mapped volume would. */
+    record KeepMappings(Command change) implements Version2 {
+        public KeepMappings {
+            checkIsNoRequest(change);
+        }
+    }
+
+    /**
+     * Applies a change on behalf of a project. Names in it are local to the project, it can refer
+     * only to the project's objects, and what it creates joins the project.
+     */
+    record InProject(String project, Command change) implements Version2 {
+        public InProject {
+            checkIsNoRequest(change);
+        }
+    }
+
+    /** Creates a project. One that exists must have the same quotas. */
+    record CreateProject(String project, ProjectAmounts quotas) implements Version2 {}
+
+    /** Replaces a project's quotas. They may be below its usage, which then cannot grow. */
+    record SetQuotas(String project, ProjectAmounts quotas) implements Version2 {}
+
+    /** Deletes a project that has nothing in it. */
+    record DeleteProject(String project) implements Version2 {}
+
+    /** Puts a host into a project, or takes it out. */
+    record AssignHost(String project, String host, boolean isMember) implements Version2 {}
+
+    private static void checkIsNoRequest(Command change) {
+        Check.argument(
+                !(change instanceof Administer) && !(change instanceof ConcludeRequest),
+                "a request within a request");
+    }
+
+    /**
      * A change requested through the administration API: applied once per idempotency key, and
      * recorded in the audit log. Its outcome is that of the change; a retry gets the first outcome.
      */
     record Administer(AdminRequest request, Command change) implements Command {
         public Administer {
-            Check.argument(
-                    !(change instanceof Administer) && !(change instanceof ConcludeRequest),
-                    "a request within a request");
+            checkIsNoRequest(change);
         }
 
         @Override

@@ -34,6 +34,14 @@ public final class ControlStateMachine {
             return new Result(state.at(index), tooNew.get());
         }
         Step step = new Step(state, index);
+        Result result = dispatch(step, command);
+        // The change within a request has been checked already.
+        return command instanceof Command.Administer ? result : Constraints.enforce(step, result);
+    }
+
+    private static Result dispatch(Step step, Command command) {
+        ControlState state = step.state();
+        long index = step.index();
         return switch (command) {
             case Command.InitializeCluster c -> NodeRules.initialize(step, c);
             case Command.RegisterNode c -> NodeRules.register(step, c);
@@ -127,6 +135,15 @@ public final class ControlStateMachine {
             case Command.LeaveHostGroup c -> HostGroupRules.leave(step, c);
             case Command.MapVolumeToGroup c -> HostGroupRules.map(step, c);
             case Command.UnmapVolumeFromGroup c -> HostGroupRules.unmap(step, c);
+            case Command.MapWithMode c -> MappingRules.map(step, c);
+            case Command.MapSnapshot c -> SnapshotViews.map(step, c);
+            case Command.FenceHost c -> MappingRules.fence(step, c);
+            case Command.KeepMappings c -> MappingRules.keepMappings(step, c);
+            case Command.InProject c -> ProjectScope.apply(step, c);
+            case Command.CreateProject c -> ProjectRules.create(step, c);
+            case Command.SetQuotas c -> ProjectRules.setQuotas(step, c);
+            case Command.DeleteProject c -> ProjectRules.delete(step, c);
+            case Command.AssignHost c -> ProjectRules.assignHost(step, c);
             case Command.CreateToken c -> AccessRules.createToken(step, c.token());
             case Command.IssueToken c -> AccessRules.issueToken(step, c);
             case Command.RevokeToken c -> AccessRules.revokeToken(step, c);

@@ -28,7 +28,7 @@ final class HostGroupRules {
     static Result create(Step step, Command.CreateHostGroup command) {
         ControlState state = step.state();
         String name = command.group();
-        if (!Names.isName(name)) {
+        if (!state.projects().admits(name)) {
             return step.rejected(
                     Reason.INVALID, "host group " + Names.quoted(name) + ": " + Names.NAME_RULE);
         }

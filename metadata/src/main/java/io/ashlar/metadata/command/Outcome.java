@@ -35,7 +35,11 @@ public sealed interface Outcome {
         /** Something still uses it. */
         IN_USE(5),
         /** The cluster or a node lacks a format version that it needs. */
-        VERSION(6);
+        VERSION(6),
+        /** A project would exceed a quota. */
+        QUOTA(7),
+        /** It is beyond what a project may do. */
+        FORBIDDEN(8);
 
         private final int code;
 

@@ -24,6 +24,11 @@ final class ScheduleRules {
             return step.rejected(
                     Reason.INVALID, "schedule " + Names.quoted(schedule.name()) + ": " + problem);
         }
+        if (!state.projects().admits(schedule.name())) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "schedule " + Names.quoted(schedule.name()) + ": " + Names.NAME_RULE);
+        }
         if (schedule.volumes().isEmpty()) {
             return step.rejected(
                     Reason.INVALID, "schedule " + schedule.name() + " has no volume; name one");

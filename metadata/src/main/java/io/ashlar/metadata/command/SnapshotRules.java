@@ -1,5 +1,6 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
@@ -244,6 +245,9 @@ final class SnapshotRules {
      * @param layer as in {@link ControlState#clonesOf}
      */
     private static String remedy(VolumeRecord clone, VolumeId volume, long layer) {
+        if (clone.name().indexOf(MappingBook.VIEW_SEPARATOR) >= 0) {
+            return ", through which it is mapped" + SnapshotViews.remedy(clone);
+        }
         if (clone.isDeleted()) {
             return ", which is deleted but still has snapshots or clones; delete those first";
         }

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -201,7 +202,7 @@ public final class VolumeRules {
      * reserved.
      */
     static @Nullable Result nameRefusal(Step step, String name) {
-        if (!Names.isName(name)) {
+        if (!step.state().projects().admits(name)) {
             return step.rejected(
                     Reason.INVALID,
                     "volume "
@@ -418,7 +419,7 @@ public final class VolumeRules {
 
     /** What is wrong with a new volume's name or LUN; null if nothing is. */
     static @Nullable String labelProblem(String name, int lun) {
-        if (!Names.isName(name)) {
+        if (!Projects.isWellFormed(name)) {
             return "that name is not allowed; " + Names.NAME_RULE;
         }
         if (lun < -1 || lun > Limits.LUN_MAX) {

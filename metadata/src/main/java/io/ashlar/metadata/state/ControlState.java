@@ -38,6 +38,8 @@ import java.util.UUID;
  * @param recovery the last one from a lost majority
  * @param imports running imports, and the origins of imported snapshots
  * @param access API tokens and the keys of nodes
+ * @param mappingBook the modes of mappings, and fenced hosts
+ * @param projects with their quotas and hosts
  */
 public record ControlState(
         long index,
@@ -60,7 +62,9 @@ public record ControlState(
         Versions versions,
         Recovery recovery,
         ImportBook imports,
-        Access access) {
+        Access access,
+        MappingBook mappingBook,
+        Projects projects) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -84,7 +88,9 @@ public record ControlState(
                     Versions.INITIAL,
                     Recovery.NONE,
                     ImportBook.EMPTY,
-                    Access.EMPTY);
+                    Access.EMPTY,
+                    MappingBook.EMPTY,
+                    Projects.EMPTY);
 
     /** The state before the first command: no cluster yet, nothing in it. */
     public static ControlState initial() {
@@ -404,6 +410,18 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withMappingBook(MappingBook other) {
+        Draft next = new Draft(this);
+        next.mappingBook = other;
+        return next.done();
+    }
+
+    public ControlState withProjects(Projects others) {
+        Draft next = new Draft(this);
+        next.projects = others;
+        return next.done();
+    }
+
     private static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
         TreeMap<K, V> copy = new TreeMap<>(map);
         copy.put(key, value);
@@ -439,6 +457,8 @@ public record ControlState(
         Recovery recovery;
         ImportBook imports;
         Access access;
+        MappingBook mappingBook;
+        Projects projects;
 
         Draft(ControlState from) {
             index = from.index;
@@ -462,6 +482,8 @@ public record ControlState(
             recovery = from.recovery;
             imports = from.imports;
             access = from.access;
+            mappingBook = from.mappingBook;
+            projects = from.projects;
         }
 
         ControlState done() {
@@ -486,7 +508,9 @@ public record ControlState(
                     versions,
                     recovery,
                     imports,
-                    access);
+                    access,
+                    mappingBook,
+                    projects);
         }
     }
 }

@@ -68,6 +68,17 @@ public final class Limits {
 
     public static final int LUN_MAX = 16_383;
 
+    /** Freed LUNs that are remembered for each host, the newest. */
+    public static final int FREED_LUNS_MAX = 128;
+
+    public static final int PROJECTS_MAX = 1024;
+
+    /** Length of a project's name; it leaves room for a token's name within {@link #NAME_MAX}. */
+    public static final int PROJECT_NAME_MAX = 31;
+
+    /** Host groups of one project, and its schedules, so that it cannot use up the cluster's. */
+    public static final int GROUPS_AND_SCHEDULES_PER_PROJECT_MAX = 64;
+
     /** Length of the name of a pool, a volume or a failure domain. */
     public static final int NAME_MAX = 63;
 

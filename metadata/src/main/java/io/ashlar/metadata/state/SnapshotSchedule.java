@@ -44,16 +44,17 @@ public record SnapshotSchedule(
 
     /** The name of the snapshots for a scheduled time. */
     public String snapshotName(long dueMillis) {
-        return name + TIME.format(Instant.ofEpochMilli(dueMillis));
+        return Projects.localName(name) + TIME.format(Instant.ofEpochMilli(dueMillis));
     }
 
     /** Its snapshots of a volume, the oldest first, whatever time their names say. */
     public List<SnapshotRecord> taken(VolumeRecord volume) {
+        String prefix = Projects.localName(name);
         return volume.layers().snapshots().values().stream()
                 .filter(snapshot ->
-                        snapshot.name().startsWith(name)
+                        snapshot.name().startsWith(prefix)
                                 && TIME_PATTERN
-                                        .matcher(snapshot.name().substring(name.length()))
+                                        .matcher(snapshot.name().substring(prefix.length()))
                                         .matches())
                 .toList();
     }
@@ -66,7 +67,7 @@ public record SnapshotSchedule(
 
     /** The problem if the schedule is invalid; otherwise null. */
     public @Nullable String problem() {
-        if (!Names.isName(name + TIME.format(Instant.EPOCH))) {
+        if (!Names.isName(snapshotName(0))) {
             return "its name is followed by the time in those of its snapshots; together they must"
                     + " follow the rule: "
                     + Names.NAME_RULE;

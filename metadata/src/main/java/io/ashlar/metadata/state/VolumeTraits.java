@@ -49,6 +49,11 @@ public record VolumeTraits(
             return new Trashed(millis, anyHostLun, newLeftMillis, hosts, groups);
         }
 
+        public Trashed withMappings(
+                SortedMap<String, Integer> toHosts, SortedMap<String, Integer> toGroups) {
+            return new Trashed(millis, anyHostLun, leftMillis, toHosts, toGroups);
+        }
+
         public int mappings() {
             return hosts.size() + groups.size();
         }

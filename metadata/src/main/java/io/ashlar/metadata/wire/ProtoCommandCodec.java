@@ -31,6 +31,26 @@ public final class ProtoCommandCodec {
                             .setCreatorHash(creatorHash);
             case Command.RevokeTokenTree(var name, var spared) ->
                     message.getRevokeTokenTreeBuilder().setName(name).setSpared(spared);
+            case Command.MapSnapshot c -> message.setMapSnapshot(ProtoMappingCodec.toMessage(c));
+            case Command.MapWithMode c -> message.setMapWithMode(ProtoMappingCodec.toMessage(c));
+            case Command.FenceHost(var host, boolean isFenced) ->
+                    message.getFenceHostBuilder().setHost(host).setIsFenced(isFenced);
+            case Command.KeepMappings(var change) ->
+                    message.setKeepMappings(NestedCommands.write(change));
+            case Command.InProject(var project, var change) ->
+                    message.getInProjectBuilder()
+                            .setProject(project)
+                            .setChange(NestedCommands.write(change));
+            case Command.CreateProject(var project, var quotas) ->
+                    message.setCreateProject(ProtoProjectCodec.toMessage(project, quotas));
+            case Command.SetQuotas(var project, var quotas) ->
+                    message.setSetQuotas(ProtoProjectCodec.toMessage(project, quotas));
+            case Command.DeleteProject(var project) -> message.setDeleteProject(project);
+            case Command.AssignHost(var project, var host, boolean isMember) ->
+                    message.getAssignHostBuilder()
+                            .setProject(project)
+                            .setHost(host)
+                            .setIsMember(isMember);
             case Command.SetVoters(int count) -> message.getSetVotersBuilder().setCount(count);
             case Command.SplitPool(int pool, int groups) ->
                     message.getSplitPoolBuilder().setPool(pool).setGroups(groups);
@@ -77,6 +97,31 @@ public final class ProtoCommandCodec {
                     new Command.RevokeTokenTree(
                             message.getRevokeTokenTree().getName(),
                             message.getRevokeTokenTree().getSpared());
+            case MAP_SNAPSHOT -> ProtoMappingCodec.read(message.getMapSnapshot());
+            case MAP_WITH_MODE -> ProtoMappingCodec.read(message.getMapWithMode());
+            case FENCE_HOST ->
+                    new Command.FenceHost(
+                            message.getFenceHost().getHost(), message.getFenceHost().getIsFenced());
+            case KEEP_MAPPINGS ->
+                    new Command.KeepMappings(NestedCommands.read(message.getKeepMappings()));
+            case IN_PROJECT ->
+                    new Command.InProject(
+                            message.getInProject().getProject(),
+                            NestedCommands.read(message.getInProject().getChange()));
+            case CREATE_PROJECT ->
+                    new Command.CreateProject(
+                            message.getCreateProject().getName(),
+                            ProtoProjectCodec.quotas(message.getCreateProject()));
+            case SET_QUOTAS ->
+                    new Command.SetQuotas(
+                            message.getSetQuotas().getName(),
+                            ProtoProjectCodec.quotas(message.getSetQuotas()));
+            case DELETE_PROJECT -> new Command.DeleteProject(message.getDeleteProject());
+            case ASSIGN_HOST ->
+                    new Command.AssignHost(
+                            message.getAssignHost().getProject(),
+                            message.getAssignHost().getHost(),
+                            message.getAssignHost().getIsMember());
             case SET_VOTERS -> new Command.SetVoters(message.getSetVoters().getCount());
             case SPLIT_POOL ->
                     new Command.SplitPool(

@@ -45,6 +45,8 @@ public final class ProtoStateCodec {
         message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
+        ProtoMappingCodec.write(message, state.mappingBook());
+        ProtoProjectCodec.write(message, state.projects());
         return message.build();
     }
 
@@ -56,6 +58,8 @@ public final class ProtoStateCodec {
             throw new WireFormatException(message.getVoters() + " voters");
         }
         state = state.withAdministration(state.administration().withVoters(message.getVoters()));
+        state = state.withMappingBook(ProtoMappingCodec.read(message));
+        state = state.withProjects(ProtoProjectCodec.read(message));
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {
             state = state.withPool(changed(state, changes), List.of());
         }

@@ -1,5 +1,9 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.common.VolumeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,6 +84,28 @@ class ProtoCodecTest {
                             2,
                             64,
                             List.of(new LayerSpan(new VolumeId(1), 3, 4, 5, 6))),
+                    new Command.MapWithMode(
+                            MappingTarget.group("g"),
+                            new VolumeId(1),
+                            2,
+                            new MappingMode(true, true),
+                            true),
+                    new Command.FenceHost("h", true),
+                    new Command.MapSnapshot(
+                            new Command.MapWithMode(
+                                    MappingTarget.host("h"),
+                                    new VolumeId(1),
+                                    -1,
+                                    new MappingMode(true, true),
+                                    true),
+                            2,
+                            new ProcessId(new NodeId(4), 5)),
+                    new Command.KeepMappings(new Command.DeleteVolume(new VolumeId(1), 2)),
+                    new Command.InProject("acme", new Command.CreateHost("h")),
+                    new Command.CreateProject("acme", new ProjectAmounts(1, 2, 3, 4)),
+                    new Command.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4)),
+                    new Command.DeleteProject("acme"),
+                    new Command.AssignHost("acme", "h", true),
                     new Command.SetVoters(5),
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),

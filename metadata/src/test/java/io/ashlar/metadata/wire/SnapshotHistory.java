@@ -1,5 +1,9 @@
 package io.ashlar.metadata.wire;
 
+import io.ashlar.common.ProcessId;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.ProjectAmounts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Build;
@@ -464,6 +468,7 @@ final class SnapshotHistory {
         state = state.withAdministration(state.administration().withVoters(3));
         state = withSplitPool(state);
         state = withVolumeExtras(state);
+        state = withModesAndProjects(state);
         state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
         NodeRecord node = Fixture.node(66, 1, "rack", 2);
         state =
@@ -491,6 +496,35 @@ final class SnapshotHistory {
                                 new TreeMap<>(Map.of("app", "db")),
                                 new TreeSet<>()),
                         new Command.DeferVolumeDeletion(volume.id(), volume.accessEpoch(), 1000))
+                .state();
+    }
+
+    private static ControlState withModesAndProjects(ControlState state) {
+        VolumeId volume = new VolumeId(state.nextVolumeId());
+        VolumeRecord model = state.volumes().firstEntry().getValue();
+        MappingTarget host = MappingTarget.host("fenced");
+        var mode = new MappingMode(true, true);
+        ProcessId owner = Fixture.node(65, 1, "rack", 0).process();
+        return after(
+                        new Snapshot(state, new SessionImage(0, new TreeMap<>())),
+                        new Command.CreateProject("acme", new ProjectAmounts(1L << 40, 2, 3, 4)),
+                        new Command.InProject("acme", new Command.CreateHost(host.name())),
+                        new Command.CreateVolume(
+                                "acme:db",
+                                state.pools().firstEntry().getValue().name(),
+                                4096,
+                                model.chunkBytes(),
+                                512,
+                                0,
+                                owner,
+                                -1),
+                        new Command.MapWithMode(host, volume, 100, mode, false),
+                        new Command.UnmapVolume(host.name(), volume),
+                        new Command.MapWithMode(host, volume, 101, mode, false),
+                        Command.TakeSnapshots.at(new TreeMap<>(Map.of(volume, 1L)), "s", 1000),
+                        new Command.MapSnapshot(
+                                new Command.MapWithMode(host, volume, 102, mode, false), 1, owner),
+                        new Command.FenceHost(host.name(), true))
                 .state();
     }
 

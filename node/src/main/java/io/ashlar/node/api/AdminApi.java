@@ -1,5 +1,8 @@
 package io.ashlar.node.api;
 
+import io.ashlar.node.api.hosts.Mapper;
+import java.util.function.Supplier;
+import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.MetadataClient;
@@ -97,7 +100,8 @@ public final class AdminApi {
         Unmapping unmapping = new Unmapping(control, local);
         VolumeHandlers volumes =
                 new VolumeHandlers(control, cluster, fences, keys, unmapping, random);
-        HostHandlers hosts = new HostHandlers(control, unmapping);
+        Mapper mapper = new Mapper(control, unmapping, volumes);
+        HostHandlers hosts = new HostHandlers(control, unmapping, mapper);
         SnapshotHandlers snapshots = new SnapshotHandlers(control, local, volumes);
         TransferThrottle throttle =
                 new TransferThrottle(() -> local.importWriter().isHostIoQueued());
@@ -131,7 +135,7 @@ public final class AdminApi {
 
         hosts.addRoutes(routes);
         new HostSecretHandlers(control, keys, hosts).addRoutes(routes);
-        new HostGroupHandlers(control, unmapping).addRoutes(routes);
+        new HostGroupHandlers(control, unmapping, mapper).addRoutes(routes);
         new PathHandlers(control, local, peers).addRoutes(routes);
 
         keys.addRoutes(routes);
@@ -139,6 +143,7 @@ public final class AdminApi {
         new JoinTokenHandlers(control, local.self().node(), peers, security, joinTokens, events)
                 .addRoutes(routes);
         new JoinHandlers(control, local, security, joinTokens).addRoutes(routes);
+        new ProjectHandlers(control).addRoutes(routes);
         new AuditHandler(control).addRoutes(routes);
 
         new HealthHandlers(control, cluster, local).addRoutes(routes);
@@ -178,7 +183,16 @@ public final class AdminApi {
     private void authorize(Caller caller, Route route) {
         if (authenticator.isPresent()) {
             authenticator.get().checkNotRevoked(caller);
-            caller.checkAllowed(Contract.roleOf(route.method(), String.join("/", route.pattern())));
+            String path = String.join("/", route.pattern());
+            caller.checkAllowed(Contract.roleOf(route.method(), path));
+            if (!caller.project().isEmpty() && !Contract.admitsProjects(route.method(), path)) {
+                throw new ApiException(
+                        403,
+                        "forbidden",
+                        "this concerns the whole cluster, and the token is limited to project "
+                                + caller.project(),
+                        "ask an administrator");
+            }
         }
     }
 
@@ -225,15 +239,15 @@ public final class AdminApi {
             if (route.method().equals(method)) {
                 authorize(request.caller(), route);
                 checkInput(route, request);
+                var path = new Routes.PathParameters(parameters);
+                Supplier<ApiResponse> handler =
+                        () ->
+                                ProjectContext.call(
+                                        request.caller().project(),
+                                        () -> route.handler().handle(request, path));
                 return method.equals("GET") || route.carriesData()
-                        ? route.handler().handle(request, new Routes.PathParameters(parameters))
-                        : changes.handle(
-                                request,
-                                () ->
-                                        route.handler()
-                                                .handle(
-                                                        request,
-                                                        new Routes.PathParameters(parameters)));
+                        ? handler.get()
+                        : changes.handle(request, handler);
             }
             methods.add(route.method());
         }

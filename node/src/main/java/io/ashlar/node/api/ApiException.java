@@ -52,6 +52,8 @@ public final class ApiException extends RuntimeException {
             case STALE -> new ApiException(409, "stale", problem, remedy);
             case INVALID -> new ApiException(400, "invalid", problem, remedy);
             case IN_USE -> new ApiException(409, "in_use", problem, remedy);
+            case QUOTA -> new ApiException(409, "quota_exceeded", problem, remedy);
+            case FORBIDDEN -> new ApiException(403, "forbidden", problem, remedy);
             case VERSION -> new ApiException(409, "format_version", problem, remedy);
         };
     }

@@ -1,5 +1,6 @@
 package io.ashlar.node.api;
 
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Role;
@@ -50,6 +51,11 @@ public record Caller(String address, String user, String token, Grant grant) {
         return grant instanceof ByRole(_, String hash) ? hash : "";
     }
 
+    /** The project that the caller's API token is limited to; empty if there is none. */
+    public String project() {
+        return tokenHash().isEmpty() ? "" : Projects.projectOf(token);
+    }
+
     public boolean isRevokedIn(ControlState state) {
         return !tokenHash().isEmpty() && state.access().tokenWithHash(tokenHash()).isEmpty();
     }
@@ -58,7 +64,8 @@ public record Caller(String address, String user, String token, Grant grant) {
     public AccessSchemas.Identity identity() {
         String role =
                 grant instanceof ByRole(Role granted, _) ? granted.label() : Contract.JOIN_ROLE;
-        return new AccessSchemas.Identity(role, token.isEmpty() ? null : token);
+        return new AccessSchemas.Identity(
+                role, token.isEmpty() ? null : token, project().isEmpty() ? null : project());
     }
 
     /**

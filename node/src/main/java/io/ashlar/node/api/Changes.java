@@ -33,7 +33,8 @@ final class Changes {
         this.local = local;
     }
 
-    ApiResponse handle(ApiRequest request, Supplier<ApiResponse> handler) {
+    ApiResponse handle(ApiRequest received, Supplier<ApiResponse> handler) {
+        ApiRequest request = ProjectContext.withOwnKey(received, control.newest());
         var change =
                 new ChangeRequest(
                         request,

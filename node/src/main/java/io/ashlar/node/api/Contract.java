@@ -53,6 +53,16 @@ public final class Contract {
                 .asString("admin");
     }
 
+    /** Whether a project's token may use an operation; not unless the contract says so. */
+    static boolean admitsProjects(String method, String path) {
+        return document()
+                .path("paths")
+                .path(path)
+                .path(method.toLowerCase(Locale.ROOT))
+                .path("x-ashlar-projects")
+                .asBoolean(false);
+    }
+
     static boolean takesBody(String method, String path) {
         return document()
                 .path("paths")

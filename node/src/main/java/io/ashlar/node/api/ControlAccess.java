@@ -23,6 +23,8 @@ public final class ControlAccess {
 
     private static final ScopedValue<Boolean> WITHOUT_BARRIERS = ScopedValue.newInstance();
 
+    private static final ScopedValue<Boolean> KEEPS_MAPPINGS = ScopedValue.newInstance();
+
     private final MetadataClient client;
 
     public ControlAccess(MetadataClient client) {
@@ -34,8 +36,21 @@ public final class ControlAccess {
         return ScopedValue.where(WITHOUT_BARRIERS, true).call(read::get);
     }
 
-    /** The local view, which may be stale. */
+    /** Runs a change whose commands are refused if they would remove a mapping. */
+    public static void keepingMappings(boolean isWanted, Runnable change) {
+        ScopedValue.where(KEEPS_MAPPINGS, isWanted).run(change);
+    }
+
+    /** The local view, which may be stale, as the caller's project sees it. */
     public ControlState newest() {
+        return ProjectContext.visible(unfiltered());
+    }
+
+    /**
+     * Like {@link #newest}, but with all projects. None of it may reach a project's token
+     * unfiltered.
+     */
+    public ControlState unfiltered() {
         ControlState real = client.state();
         return ChangeRequest.current().map(change -> change.visibleState(real)).orElse(real);
     }
@@ -81,16 +96,34 @@ public final class ControlAccess {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(request -> request.authorize(client.state(), command));
         if (change.isPresent() && change.get().isDryRun()) {
-            return applied(change.get().applyDryRun(client.state(), command));
+            return applied(change.get().applyDryRun(client.state(), conditions().apply(command)));
         }
         change.ifPresent(ChangeRequest::checkTime);
-        Outcome.Applied applied = submitPlain(change.map(c -> c.with(command)).orElse(command));
+        Command confined = conditions().apply(command);
+        Outcome.Applied applied = send(change.map(c -> c.with(confined)).orElse(confined));
         change.ifPresent(ChangeRequest::onStep);
         return applied;
     }
 
     /** Like the method above, but not as a step of the current request. */
     public Outcome.Applied submitPlain(Command command) {
+        return send(
+                command instanceof Command.ConcludeRequest ? command : conditions().apply(command));
+    }
+
+    /**
+     * Wraps commands in the conditions of the current thread. The result can be used on any thread.
+     */
+    private static UnaryOperator<Command> conditions() {
+        String project = ProjectContext.project();
+        boolean keepsMappings = KEEPS_MAPPINGS.orElse(false);
+        return command -> {
+            Command kept = keepsMappings ? new Command.KeepMappings(command) : command;
+            return project.isEmpty() ? kept : new Command.InProject(project, kept);
+        };
+    }
+
+    private Outcome.Applied send(Command command) {
         var done = new CompletableFuture<Outcome>();
         client.submit(command, Runnable::run, done::complete);
         return applied(outcome(done));
@@ -107,7 +140,13 @@ public final class ControlAccess {
         Optional<ChangeRequest> change = ChangeRequest.current();
         change.ifPresent(ChangeRequest::checkTime);
         var done = new CompletableFuture<Outcome>();
-        start.accept(c -> change.map(asked -> asked.with(c)).orElse(c), done::complete);
+        UnaryOperator<Command> conditions = conditions();
+        start.accept(
+                command -> {
+                    Command confined = conditions.apply(command);
+                    return change.map(asked -> asked.with(confined)).orElse(confined);
+                },
+                done::complete);
         Outcome.Applied applied = applied(outcome(done));
         change.ifPresent(ChangeRequest::onStep);
         return applied;

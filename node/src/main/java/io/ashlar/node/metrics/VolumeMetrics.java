@@ -15,7 +15,7 @@ import java.util.SortedMap;
  * generated for each scrape instead of registered, because volumes are created, renamed and
  * deleted.
  */
-final class VolumeMetrics {
+public final class VolumeMetrics {
     /** Bounds of the histogram are powers of two, in microseconds: from 64 us to 16.8 s. */
     private static final int FIRST_BOUND = 6;
 
@@ -23,7 +23,8 @@ final class VolumeMetrics {
 
     private VolumeMetrics() {}
 
-    static String of(
+    /** Has only the given volumes, whatever the samples contain. */
+    public static String of(
             SortedMap<VolumeId, VolumeRecord> volumes, SortedMap<VolumeId, IoSample> samples) {
         StringBuilder seconds = new StringBuilder();
         StringBuilder bytes = new StringBuilder();

@@ -637,8 +637,8 @@ public final class NodeAssembly implements AutoCloseable {
                                                     new NvmeTargetConfig(
                                                             sockets(nvme.queues()),
                                                             sockets(nvme.discovery()),
-                                                            "nqn.2026-11.io.ashlar:"
-                                                                    + configuration.cluster(),
+                                                            NvmeTargetConfig.subsystemNqn(
+                                                                    configuration.cluster()),
                                                             limits.inFlightBytesMax(),
                                                             descriptors.nvmeConnections()),
                                                     volumes,

@@ -3,6 +3,8 @@
 #
 # x-ashlar-verbs names the verbs that use an operation; none use what is for programs alone.
 # x-ashlar-role is the least role that may use it on a secure cluster; the node enforces this field.
+# x-ashlar-projects: true admits tokens that are limited to a project. The handler then sees only that
+# project's part of the control state, and must filter whatever else it reads; see ProjectIsolationTest.
 openapi: 3.1.0
 info:
   title: Ashlar
@@ -13,7 +15,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.3.0
+  version: 1.4.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -31,6 +33,7 @@ tags:
   - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
   - {name: access, description: Tokens and joining}
+  - {name: projects, description: Projects and quotas}
   - {name: recovery, description: Backups and recovery}
 
 paths:
@@ -42,6 +45,7 @@ paths:
       description: >-
         `info.version` increases when something is added.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [api]
       responses:
         '200':
@@ -56,6 +60,7 @@ paths:
         Served from this node's own view; `inTouch` says whether it is in contact with a leader.
         `warnings` has a line for each unmuted health condition that the other fields do not show.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [status]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
@@ -172,6 +177,7 @@ paths:
         header, and `address` is the source of the request, or `cluster` for a volume that expired
         from the trash.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [audit]
       parameters: [{name: limit, in: query, description: Maximum number of entries; 100 if absent, schema: {type: integer, minimum: 1, maximum: 4096}}]
       responses:
@@ -183,6 +189,7 @@ paths:
       tags: [nodes]
       summary: Metrics in Prometheus' text format.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: []
       responses:
         '200': {description: Samples, content: {text/plain: {schema: {type: string}}}}
@@ -194,6 +201,7 @@ paths:
       tags: [nodes]
       summary: All nodes, ordered by id.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [node list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -334,6 +342,7 @@ paths:
       tags: [pools]
       summary: All pools.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [pool list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -359,6 +368,7 @@ paths:
       tags: [pools]
       summary: One pool.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [pool show, pool set]
       responses:
         '200': {description: The pool, content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}}
@@ -467,6 +477,7 @@ paths:
         Jobs are part of the replicated state, so they survive any node's failure. The last 256
         ended jobs are kept.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [job list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -484,6 +495,7 @@ paths:
         Rebuilds and rebalances also start automatically, according to the cluster's settings.
         `DRAIN` and `REBUILD` need the role admin, also to pause, resume or cancel them.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [rebalance, scrub start, node rebuild, volume flatten, volume move-pool]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/StartJob'}}}}
       responses:
@@ -499,6 +511,7 @@ paths:
         Progress is `done` of `total` `unit`s; the total may grow. Times are from the clocks of the
         nodes in `startedBy` and `endedBy`.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [job show]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -514,6 +527,7 @@ paths:
         Copies in progress complete, and a scrub stops at the next range. Refused (`stale`) if the
         job has ended.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [job pause]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -526,6 +540,7 @@ paths:
       tags: [jobs]
       summary: Resume a paused job.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [job resume]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -542,6 +557,7 @@ paths:
         automatically for the same process of the node, nor a cancelled rebalance while nodes and
         pools are unchanged.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [job cancel]
       responses:
         '200': {description: The job, content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}}
@@ -553,6 +569,7 @@ paths:
       tags: [cluster]
       summary: Cluster-wide settings.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [cluster show, volume delete]
       responses:
         '200': {description: All settings, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
@@ -579,6 +596,7 @@ paths:
       tags: [volumes]
       summary: All volumes, except those in the trash.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume list]
       parameters: [{name: label, in: query, description: 'Filter by labels: KEY or KEY=VALUE, separated by commas', schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -592,6 +610,7 @@ paths:
       description: >-
         An encrypted volume needs a cluster key on all nodes.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateVolume'}}}}
       responses:
@@ -607,6 +626,7 @@ paths:
         `refused` counts from the start of the responding nodes. `reservations` is present if a host
         has ever registered.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume show, volume export, volume import, volume delete]
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
@@ -624,13 +644,14 @@ paths:
         `discardData`. It keeps its size if the client closes its connection before the change is
         submitted (`client_gone`).
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume resize]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ResizeVolume'}}}}
       responses:
         '200': {description: The updated volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
       operationId: deleteVolume
       tags: [volumes]
       summary: Move a volume to the trash, where no host sees it; with now, delete it immediately.
@@ -638,6 +659,7 @@ paths:
         Its mappings are removed, and its data is kept. If the trash is disabled, the volume is also
         deleted immediately. Refused while it has protected snapshots.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume delete]
       responses:
         '204': {description: Deleted}
@@ -653,6 +675,7 @@ paths:
         From the response on, all acknowledged writes, past and future, are on stable storage. The
         volume cannot return to `replicated`, because hosts would not know that they must flush.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeSettings'}}}}
       responses:
@@ -666,6 +689,7 @@ paths:
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume rename]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RenameVolume'}}}}
       responses:
@@ -681,6 +705,7 @@ paths:
       description: >-
         A volume can have at most 32 labels.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume label]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LabelVolume'}}}}
       responses:
@@ -696,6 +721,7 @@ paths:
         retention time that was set when it was deleted; the Raft leader measures it independently
         of wall clocks.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume trash]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -709,6 +735,7 @@ paths:
       tags: [volumes]
       summary: Permanently delete a volume in the trash.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume purge]
       responses:
         '204': {description: Deleted}
@@ -725,6 +752,7 @@ paths:
         is free. Other mappings must be recreated; so must all of them, if there were more than
         1024.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume restore]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RestoreVolume'}}}}
       responses:
@@ -740,6 +768,7 @@ paths:
       description: >-
         Registrants get a unit attention (2A/03).
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume clear-reservations]
       responses:
         '204': {description: The reservations are cleared}
@@ -755,6 +784,7 @@ paths:
         The volume's `writeProtectedBy` names the initiator port that set it (SWP in the SCSI
         control mode page). All hosts get a unit attention (2A/01).
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume clear-protection]
       responses:
         '204': {description: Hosts can write}
@@ -780,6 +810,7 @@ paths:
       tags: [hosts]
       summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: No host sees the volume}
@@ -813,6 +844,7 @@ paths:
       description: >-
         Where there has never been a snapshot, chunks count in full.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume show]
       parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
@@ -856,6 +888,7 @@ paths:
       description: >-
         Omitted values are unlimited. The limits take effect immediately.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
       responses:
@@ -867,6 +900,7 @@ paths:
       tags: [volumes]
       summary: Remove a volume's QoS limits.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume qos]
       responses:
         '204': {description: The limits are removed}
@@ -882,6 +916,7 @@ paths:
         Responds at the end of the measurement interval. `others` are flushes, trims and reservation
         changes. A command counts once, regardless of its length; refused commands do not count.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: []
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/VolumeActivity'}}}}
@@ -893,6 +928,7 @@ paths:
       tags: [volumes]
       summary: Current I/O statistics of all volumes, and of the nodes as their owners.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [top]
       responses:
         '200': {description: Statistics for the requested interval, content: {application/json: {schema: {$ref: '#/components/schemas/Activity'}}}}
@@ -914,6 +950,7 @@ paths:
       tags: [snapshots]
       summary: Snapshots of all volumes, oldest first for each volume.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot list, volume import]
       parameters: [{name: volume, in: query, description: Only this volume's snapshots, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -929,6 +966,7 @@ paths:
         acknowledged before it was sent. Hosts see a short pause and no error. After
         `unknown_outcome`, check whether the snapshots exist.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot create, volume export]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateSnapshot'}}}}
       responses:
@@ -940,6 +978,7 @@ paths:
       tags: [snapshots]
       summary: Snapshot schedules.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot schedule list, snapshot schedule set]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -958,6 +997,7 @@ paths:
         are not deleted. After a period without a leader, only the most recent missed snapshot is
         taken. With `dryRun`, `surplus` shows how many a smaller `keep` would delete.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot schedule set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetSchedule'}}}}
       responses:
@@ -969,6 +1009,7 @@ paths:
       tags: [snapshots]
       summary: Delete a schedule; its snapshots are kept.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot schedule delete]
       responses:
         '204': {description: Deleted}
@@ -980,6 +1021,7 @@ paths:
       tags: [snapshots]
       summary: One snapshot.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot show, volume export]
       responses:
         '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
@@ -990,6 +1032,7 @@ paths:
       tags: [snapshots]
       summary: Rename, protect or unprotect a snapshot.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot rename, snapshot protect, snapshot unprotect]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ChangeSnapshot'}}}}
       responses:
@@ -1004,6 +1047,7 @@ paths:
         Refused (`in_use`) if it is protected or a clone depends on it. Its space is reclaimed in
         the background.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot delete, volume export]
       responses:
         '204': {description: Deleted}
@@ -1017,6 +1061,7 @@ paths:
         The extents in which a snapshot may differ from another, or its allocated extents. No data
         is read, so the result may include unchanged extents, but never omits a changed one.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot diff, volume export]
       parameters:
         - {name: from, in: query, description: 'The base to compare with: a snapshot of the volume, or VOLUME@SNAPSHOT of a volume that shares data with it. All allocated extents if absent', schema: {type: string}}
@@ -1036,6 +1081,7 @@ paths:
       description: >-
         In a volume's first layer, all blocks that a chunk may have are counted.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot show]
       parameters: [{name: offset, in: query, description: 'Start offset in bytes: 0, then the value of next', schema: {type: integer, format: int64, minimum: 0}}]
       responses:
@@ -1051,6 +1097,7 @@ paths:
         A node writes one audit entry for the reads with the same caller, snapshot and `export`, and
         another after a pause of 10 minutes.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume export]
       parameters:
         - {name: offset, in: query, description: 'In bytes, a multiple of 4096; 0 if absent', schema: {type: integer, format: int64, minimum: 0}}
@@ -1074,6 +1121,7 @@ paths:
       description: >-
         Hosts are not notified: unmount the volume first.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [snapshot rollback]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RollBack'}}}}
       responses:
@@ -1093,6 +1141,7 @@ paths:
         one with its previous contents. Refused (`cannot_tell`, 409) if that is unknown, for example
         after a host has formatted the volume; then choose a snapshot explicitly.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume rewind]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Rewind'}}}}
       responses:
@@ -1106,6 +1155,7 @@ paths:
       tags: [snapshots]
       summary: Create a volume as a clone of a snapshot.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CloneVolume'}}}}
       responses:
@@ -1124,6 +1174,7 @@ paths:
       description: >-
         docs/export-format.md describes the stream.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/BeginImport'}}}}
       responses:
@@ -1137,6 +1188,7 @@ paths:
         Cancel an import. The volume reverts to its previous contents, or is deleted if it was
         created for the import.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
       responses:
         '204': {description: The import is undone}
@@ -1148,6 +1200,7 @@ paths:
       tags: [snapshots]
       summary: Write an extent of the stream, or zeros if there is no body. Safe to retry.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
       parameters:
         - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
@@ -1166,6 +1219,7 @@ paths:
       summary: >-
         Record the position up to which the stream is written, so that the import can be resumed.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
       parameters:
         - {name: stream, in: query, required: true, description: Id of the stream, schema: {type: string, format: uuid}}
@@ -1183,6 +1237,7 @@ paths:
       description: >-
         Takes a snapshot if `snapshot` and `id` are given.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/FinishImport'}}}}
       responses:
@@ -1195,6 +1250,7 @@ paths:
       tags: [hosts]
       summary: All hosts and their mappings.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [host list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1206,6 +1262,7 @@ paths:
       tags: [hosts]
       summary: Create a host.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHost'}}}}
       responses:
@@ -1218,6 +1275,7 @@ paths:
       tags: [hosts]
       summary: One host and its mappings.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [host show]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1228,6 +1286,7 @@ paths:
       tags: [hosts]
       summary: Delete a host that has no mappings, and its secrets.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host delete]
       responses:
         '204': {description: The node is removed}
@@ -1244,6 +1303,7 @@ paths:
         They are never returned or logged. They apply to new logins; established sessions are not
         affected.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host chap]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostChap'}}}}
       responses:
@@ -1255,6 +1315,7 @@ paths:
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host chap]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1270,6 +1331,7 @@ paths:
         The keys are in the DHHC-1 format, and the two must differ.
         Keys are never returned or logged. Established connections are not affected.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host dhchap]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostDhchap'}}}}
       responses:
@@ -1281,6 +1343,7 @@ paths:
       tags: [hosts]
       summary: Remove a host's DH-HMAC-CHAP keys.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host dhchap]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1296,6 +1359,7 @@ paths:
         The key is in the NVMeTLSkey-1 interchange format.
         Keys are never returned or logged. Established connections are not affected.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host tls]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/HostTls'}}}}
       responses:
@@ -1307,6 +1371,7 @@ paths:
       tags: [hosts]
       summary: Remove a host's TLS key.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host tls]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1324,6 +1389,7 @@ paths:
         With this NQN the host sees the volumes that are mapped to it. A host can have up to 16
         NQNs.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1334,6 +1400,7 @@ paths:
       tags: [hosts]
       summary: Remove an NQN; its connections are closed.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host nqn]
       responses:
         '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
@@ -1394,6 +1461,7 @@ paths:
         Generate a key for an encrypted stream, returned in clear text and wrapped for the stream's
         header. The cluster keeps neither.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume export]
       responses:
         '201': {description: The key, content: {application/json: {schema: {$ref: '#/components/schemas/StreamKey'}}}}
@@ -1407,6 +1475,7 @@ paths:
       description: >-
         Fails with `key_missing` if it does not.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume export, volume import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/OpenStreamKey'}}}}
       responses:
@@ -1421,6 +1490,7 @@ paths:
         Also lists hosts that were never created, and works without a Raft leader. Discovery
         sessions are not listed.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [host paths]
       responses:
         '200': {description: The paths, content: {application/json: {schema: {$ref: '#/components/schemas/HostPaths'}}}}
@@ -1441,10 +1511,37 @@ paths:
       tags: [hosts]
       summary: All mappings of volumes to hosts.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: []
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Mappings, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Mapping'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/hosts/{host}/fence:
+    parameters: [{$ref: '#/components/parameters/Host'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: fenceHost
+      tags: [hosts]
+      summary: Take all access from a host, and keep its mappings.
+      description: >-
+        Answers when none of the host's I/O can take effect any more, or fails with not_fenced.
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [host fence]
+      responses:
+        '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: unfenceHost
+      tags: [hosts]
+      summary: Give a fenced host access to its volumes again.
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [host unfence]
+      responses:
+        '200': {description: The host, content: {application/json: {schema: {$ref: '#/components/schemas/Host'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/hosts/{host}/volumes/{volume}:
     parameters: [{$ref: '#/components/parameters/Host'}, {$ref: '#/components/parameters/Volume'}]
@@ -1453,7 +1550,11 @@ paths:
       operationId: mapVolume
       tags: [hosts]
       summary: Map a volume to a host.
+      description: >-
+        Here and for groups and every host, `VOLUME@SNAPSHOT` maps a snapshot, read-only. A repeat
+        succeeds if `readOnly` and `exclusive` are the same, and fails with exists otherwise.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1468,6 +1569,7 @@ paths:
         Answers when none of the host's I/O can take effect any more, or fails with not_fenced.
         A mapping that comes from a group must be removed from the group instead.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: The volume is unmapped from the host}
@@ -1479,6 +1581,7 @@ paths:
       tags: [hosts]
       summary: All host groups.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group list]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
@@ -1492,6 +1595,7 @@ paths:
       description: >-
         All hosts of a group see its volumes under the same LUNs.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateHostGroup'}}}}
       responses:
@@ -1504,6 +1608,7 @@ paths:
       tags: [hosts]
       summary: One host group.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group show]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
@@ -1514,6 +1619,7 @@ paths:
       tags: [hosts]
       summary: Delete a group that has no mappings; its hosts are kept.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group delete]
       responses:
         '204': {description: The node is removed}
@@ -1529,6 +1635,7 @@ paths:
         Refused if the host already uses one of the group's LUNs, or has another mapping of one of
         its volumes. A group can have at most 256 hosts.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group add]
       responses:
         '200': {description: The group, content: {application/json: {schema: {$ref: '#/components/schemas/HostGroup'}}}}
@@ -1539,6 +1646,7 @@ paths:
       tags: [hosts]
       summary: Remove a host from a group.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [host-group remove]
       responses:
         '204': {description: The host is removed from the group}
@@ -1551,6 +1659,7 @@ paths:
       tags: [hosts]
       summary: Map a volume to all hosts of a group.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
       responses:
@@ -1562,6 +1671,7 @@ paths:
       tags: [hosts]
       summary: Unmap a volume from a group.
       x-ashlar-role: operator
+      x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
       responses:
         '204': {description: The group's hosts no longer see the volume through the group}
@@ -1573,6 +1683,7 @@ paths:
       tags: [access]
       summary: The name and role of the caller's token.
       x-ashlar-role: viewer
+      x-ashlar-projects: true
       x-ashlar-verbs: [token revoke]
       responses:
         '200': {description: The caller, content: {application/json: {schema: {$ref: '#/components/schemas/Identity'}}}}
@@ -1621,6 +1732,88 @@ paths:
       x-ashlar-verbs: [recovery finish]
       responses:
         '200': {description: The recovery, content: {application/json: {schema: {$ref: '#/components/schemas/RecoveryStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/projects:
+    get:
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      operationId: listProjects
+      tags: [projects]
+      summary: All projects; for the token of a project, only that one.
+      x-ashlar-role: viewer
+      x-ashlar-projects: true
+      x-ashlar-verbs: [project list]
+      responses:
+        '200': {description: Projects, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Project'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: createProject
+      tags: [projects]
+      summary: Create a project.
+      description: >-
+        Succeeds if the project exists with the same quotas.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [project create]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateProject'}}}}
+      responses:
+        '201': {description: The project, content: {application/json: {schema: {$ref: '#/components/schemas/Project'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/projects/{project}:
+    parameters: [{$ref: '#/components/parameters/Project'}]
+    get:
+      operationId: showProject
+      tags: [projects]
+      summary: One project, with its usage and quotas.
+      x-ashlar-role: viewer
+      x-ashlar-projects: true
+      x-ashlar-verbs: [project show, project set]
+      responses:
+        '200': {description: The project, content: {application/json: {schema: {$ref: '#/components/schemas/Project'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: deleteProject
+      tags: [projects]
+      summary: Delete a project that has nothing in it.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [project delete]
+      responses:
+        '204': {description: Deleted}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/projects/{project}/quotas:
+    parameters: [{$ref: '#/components/parameters/Project'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setQuotas
+      tags: [projects]
+      summary: Replace the quotas of a project.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [project set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Quotas'}}}}
+      responses:
+        '200': {description: The project, content: {application/json: {schema: {$ref: '#/components/schemas/Project'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/projects/{project}/hosts/{host}:
+    parameters: [{$ref: '#/components/parameters/Project'}, {$ref: '#/components/parameters/Host'}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: addHostToProject
+      tags: [projects]
+      summary: Put an existing host into a project; its mappings are kept.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [project add-host]
+      responses:
+        '200': {description: The project, content: {application/json: {schema: {$ref: '#/components/schemas/Project'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: removeHostFromProject
+      tags: [projects]
+      summary: Take a host out of a project; its mappings are kept.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [project remove-host]
+      responses:
+        '200': {description: The project, content: {application/json: {schema: {$ref: '#/components/schemas/Project'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/tokens:
     get:
@@ -1775,6 +1968,7 @@ components:
         Make the change even if it leaves the host with secrets for only one of iSCSI and NVMe, so
         that it cannot use the other.
       schema: {type: boolean}
+    Project: {name: project, in: path, required: true, description: Name of a project, schema: {type: string}}
     HostGroup: {name: group, in: path, required: true, description: Name of a host group, schema: {type: string}}
   responses:
     Failure:
@@ -1896,6 +2090,7 @@ components:
         lostLinks: {type: [array, 'null'], items: {$ref: '#/components/schemas/LostLink'}}
         formats: {anyOf: [{$ref: '#/components/schemas/Formats'}, {type: 'null'}]}
         copying: {anyOf: [{$ref: '#/components/schemas/Copying'}, {type: 'null'}]}
+        subsystemNqn: {type: [string, 'null'], description: Name of the NVMe subsystem; absent if no node has an NVMe portal}
     Copying:
       type: object
       description: The remaining work of rebuilds, drains and rebalances. Sizes are estimates.
@@ -2130,12 +2325,45 @@ components:
         created: {type: string, format: date-time}
         expires: {type: [string, 'null'], format: date-time}
         createdBy: {type: [string, 'null'], description: 'The token that created it, or that one''s creator after a revocation; absent if unknown'}
+        project: {type: [string, 'null'], description: The project that the token is limited to}
     Identity:
       type: object
       required: [role]
       properties:
         role: {type: string, enum: [admin, operator, viewer], description: Every caller of an open API is an admin}
         token: {type: [string, 'null'], description: The token's name; absent if the API is open}
+        project: {type: [string, 'null'], description: The project that the token is limited to}
+    Project:
+      type: object
+      required: [name, quotas, used, trashed]
+      properties:
+        name: {type: string}
+        quotas: {$ref: '#/components/schemas/Quotas'}
+        used: {$ref: '#/components/schemas/ProjectUsage'}
+        trashed: {$ref: '#/components/schemas/ProjectUsage'}
+    Quotas:
+      type: object
+      description: An absent quota is unlimited. A change that would exceed one fails with quota_exceeded.
+      additionalProperties: false
+      properties:
+        bytes: {type: [integer, 'null'], format: int64, description: Sum of the volumes' sizes}
+        volumes: {type: [integer, 'null'], format: int64}
+        snapshots: {type: [integer, 'null'], format: int64}
+        hosts: {type: [integer, 'null'], format: int64}
+    ProjectUsage:
+      type: object
+      required: [bytes, volumes, snapshots, hosts]
+      properties:
+        bytes: {type: integer, format: int64, description: Sum of the volumes' sizes}
+        volumes: {type: integer, format: int64}
+        snapshots: {type: integer, format: int64}
+        hosts: {type: integer, format: int64}
+    CreateProject:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: [string, 'null'], description: Required}
+        quotas: {anyOf: [{$ref: '#/components/schemas/Quotas'}, {type: 'null'}]}
     CreateToken:
       type: object
       additionalProperties: false
@@ -2143,6 +2371,7 @@ components:
         name: {type: [string, 'null'], description: Required. Shown in the audit log}
         role: {type: [string, 'null'], description: 'Required: admin, operator or viewer'}
         lifetimeSeconds: {type: [integer, 'null'], format: int64, description: The token does not expire if absent}
+        project: {type: [string, 'null'], description: 'Limits an operator or viewer to this project; the token''s name becomes PROJECT:NAME'}
     NewToken:
       type: object
       required: [token, secret, caFingerprint]
@@ -2503,6 +2732,7 @@ components:
         owner: {type: integer, description: The node that admits I/O}
         accessEpoch: {type: integer, format: int64}
         anyHostLun: {type: [integer, 'null'], description: LUN under which every host sees it}
+        anyHostReadOnly: {type: [boolean, 'null'], description: 'True if the mapping to every host is read-only, or absent'}
         mappings: {type: array, items: {$ref: '#/components/schemas/Mapping'}}
         chunks: {type: integer, format: int64}
         primaries: {type: object, additionalProperties: {type: integer, format: int64}, description: Number of chunks whose primary is on each node}
@@ -2771,6 +3001,8 @@ components:
         nqns: {type: [array, 'null'], items: {type: string}, description: 'Additional names, with which it connects over NVMe'}
         dhchap: {type: [string, 'null'], enum: [NONE, ONE_WAY, MUTUAL, null], description: How it authenticates over NVMe}
         tls: {type: [boolean, 'null'], description: Whether it must connect over NVMe with TLS}
+        fenced: {type: [boolean, 'null'], description: 'True if it has no access to any volume, or absent'}
+        project: {type: [string, 'null'], description: 'Absent if it is in none, and for that project''s own tokens'}
     CreateHost:
       type: object
       additionalProperties: false
@@ -2801,6 +3033,8 @@ components:
         volume: {type: string}
         lun: {type: integer}
         group: {type: [string, 'null'], description: The host group that the mapping comes from}
+        readOnly: {type: [boolean, 'null'], description: True or absent}
+        exclusive: {type: [boolean, 'null'], description: True or absent}
     HostPath:
       type: object
       description: An iSCSI session or an NVMe controller.
@@ -2821,6 +3055,9 @@ components:
       additionalProperties: false
       properties:
         lun: {type: [integer, 'null'], description: The lowest free one if absent}
+        readOnly: {type: [boolean, 'null'], description: The hosts see a write-protected disk}
+        exclusive: {type: [boolean, 'null'], description: 'It must be the volume''s only mapping; a conflict fails with in_use'}
+        avoidLunReuse: {type: [boolean, 'null'], description: 'Without lun: skip the last 128 LUNs that the hosts have lost'}
     HostGroup:
       type: object
       required: [name, hosts, mappings]
@@ -2834,6 +3071,8 @@ components:
       properties:
         volume: {type: string}
         lun: {type: integer}
+        readOnly: {type: [boolean, 'null'], description: True or absent}
+        exclusive: {type: [boolean, 'null'], description: True or absent}
     CreateHostGroup:
       type: object
       additionalProperties: false

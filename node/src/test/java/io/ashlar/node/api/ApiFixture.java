@@ -147,6 +147,7 @@ public class ApiFixture {
     /** Answers as told, with one certificate of each kind for every volume. */
     static final class FakeMoves implements VolumeMoves {
         final VolumeCounters counters = new VolumeCounters();
+        final Map<VolumeId, IoSample> samples = new HashMap<>();
         MoveResult result = new MoveResult(MoveResult.Code.MOVED, 2, "");
 
         @Override
@@ -186,7 +187,7 @@ public class ApiFixture {
 
         @Override
         public SortedMap<VolumeId, IoSample> statistics() {
-            return new TreeMap<>();
+            return new TreeMap<>(samples);
         }
     }
 

@@ -91,7 +91,12 @@ class ApiReferenceTest {
                 facts += answer.getValue().path("description").asString() + ". ";
             }
         }
-        facts += "Role: " + operation.path("x-ashlar-role").asString() + ". ";
+        facts +=
+                "Role: "
+                        + operation.path("x-ashlar-role").asString()
+                        + (operation.path("x-ashlar-projects").asBoolean(false)
+                                ? ", also of a project. "
+                                : ". ");
         List<String> verbs =
                 operation
                         .path("x-ashlar-verbs")

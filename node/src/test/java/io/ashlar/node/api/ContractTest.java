@@ -1,5 +1,6 @@
 package io.ashlar.node.api;
 
+import io.ashlar.api.ProjectSchemas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.AccessSchemas;
@@ -55,6 +56,7 @@ class ContractTest {
                     HealthSchemas.class,
                     HostSchemas.class,
                     NodeSchemas.class,
+                    ProjectSchemas.class,
                     RecoverySchemas.class,
                     SnapshotSchemas.class,
                     StatisticsSchemas.class,

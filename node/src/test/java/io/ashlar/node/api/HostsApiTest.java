@@ -171,7 +171,7 @@ class HostsApiTest extends ApiFixture {
         String path = "/v1/hosts/" + host + "/volumes/a";
         ApiResponse mapped = send("PUT", path, "{\"lun\": 5}");
         assertThat(Json.MAPPER.readValue(mapped.body(), HostSchemas.Mapping.class))
-                .isEqualTo(new HostSchemas.Mapping(host, "a", 5, null));
+                .isEqualTo(new HostSchemas.Mapping(host, "a", 5, null, null, null));
         assertThat(get("/v1/volumes/a", VolumeSchemas.Volume.class).mappings()).hasSize(1);
         assertThat(get("/v1/hosts/" + host, HostSchemas.Host.class).mappings()).hasSize(1);
         failure(send("DELETE", "/v1/hosts/" + host, ""), 409);
@@ -190,9 +190,9 @@ class HostsApiTest extends ApiFixture {
         send("PUT", "/v1/host-groups/esx/hosts/iqn.x:h", "");
         ApiResponse mapped = send("PUT", "/v1/host-groups/esx/volumes/a", "{\"lun\": 5}");
         assertThat(Json.MAPPER.readValue(mapped.body(), HostSchemas.GroupMapping.class))
-                .isEqualTo(new HostSchemas.GroupMapping("a", 5));
+                .isEqualTo(new HostSchemas.GroupMapping("a", 5, null, null));
         assertThat(get("/v1/hosts/iqn.x:h", HostSchemas.Host.class).mappings())
-                .containsExactly(new HostSchemas.Mapping("iqn.x:h", "a", 5, "esx"));
+                .containsExactly(new HostSchemas.Mapping("iqn.x:h", "a", 5, "esx", null, null));
         assertThat(get("/v1/host-groups/esx", HostSchemas.HostGroup.class).hosts())
                 .containsExactly("iqn.x:h");
         failure(send("DELETE", "/v1/host-groups/esx", ""), 409);

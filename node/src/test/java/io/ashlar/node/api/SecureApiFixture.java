@@ -1,5 +1,7 @@
 package io.ashlar.node.api;
 
+import java.util.ArrayList;
+import java.util.Locale;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -50,6 +52,24 @@ abstract class SecureApiFixture {
 
     @TempDir Path files;
     ApiServer server;
+
+    record Operation(String method, String path, String role) {}
+
+    static List<Operation> operations() {
+        List<Operation> all = new ArrayList<>();
+        for (var path : Contract.document().path("paths").properties()) {
+            for (var operation : path.getValue().properties()) {
+                if (!operation.getKey().equals("parameters")) {
+                    all.add(
+                            new Operation(
+                                    operation.getKey().toUpperCase(Locale.ROOT),
+                                    path.getKey(),
+                                    operation.getValue().path("x-ashlar-role").asString()));
+                }
+            }
+        }
+        return all;
+    }
 
     @BeforeEach
     void start() throws IOException {
@@ -143,7 +163,7 @@ abstract class SecureApiFixture {
     }
 
     String tokenBy(String creator, String name, String role, Long seconds) throws Exception {
-        var body = new AccessSchemas.CreateToken(name, role, seconds);
+        var body = new AccessSchemas.CreateToken(name, role, seconds, null);
         return json(send(creator, "POST", "/v1/tokens", body)).path("secret").asString();
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.node.api;
 
+import io.ashlar.simulation.check.Operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,24 +40,6 @@ import tools.jackson.databind.JsonNode;
 class SecureApiTest extends SecureApiFixture {
     private static final List<String> ROLES = List.of("viewer", "operator", "admin");
 
-    private record Operation(String method, String path, String role) {}
-
-    private static List<Operation> operations() {
-        List<Operation> all = new ArrayList<>();
-        for (var path : Contract.document().path("paths").properties()) {
-            for (var operation : path.getValue().properties()) {
-                if (!operation.getKey().equals("parameters")) {
-                    all.add(
-                            new Operation(
-                                    operation.getKey().toUpperCase(Locale.ROOT),
-                                    path.getKey(),
-                                    operation.getValue().path("x-ashlar-role").asString()));
-                }
-            }
-        }
-        return all;
-    }
-
     /** Each operation of the contract against each role, a join token, a wrong token and none. */
     @TestFactory
     Stream<DynamicTest> everyOperationNeedsItsRole() throws Exception {
@@ -70,31 +53,31 @@ class SecureApiTest extends SecureApiFixture {
         return operations().stream()
                 .map(each ->
                         DynamicTest.dynamicTest(
-                                each.method + " " + each.path, () -> check(each, tokens)));
+                                each.method() + " " + each.path(), () -> check(each, tokens)));
     }
 
     private void check(Operation operation, Map<String, String> tokens) throws Exception {
-        String path = operation.path.replaceAll("\\{[^}]*}", "77");
-        assertThat(tokens).containsKey(operation.role);
+        String path = operation.path().replaceAll("\\{[^}]*}", "77");
+        assertThat(tokens).containsKey(operation.role());
         long before = fixture.metadata.state().index();
         for (String stranger : List.of("", Secrets.newApiToken())) {
-            HttpResponse<String> response = send(stranger, operation.method, path, null);
+            HttpResponse<String> response = send(stranger, operation.method(), path, null);
             assertRefused(response, 401, "unauthenticated");
             assertThat(response.headers().firstValue("WWW-Authenticate")).contains("Bearer");
         }
         List<String> allowed =
-                operation.role.equals("join")
+                operation.role().equals("join")
                         ? List.of("join")
-                        : ROLES.subList(ROLES.indexOf(operation.role), ROLES.size());
+                        : ROLES.subList(ROLES.indexOf(operation.role()), ROLES.size());
         for (var token : tokens.entrySet()) {
             if (!allowed.contains(token.getKey())) {
                 assertRefused(
-                        send(token.getValue(), operation.method, path, null), 403, "forbidden");
+                        send(token.getValue(), operation.method(), path, null), 403, "forbidden");
             }
         }
         assertThat(fixture.metadata.state().index()).isEqualTo(before);
         for (String role : allowed) {
-            assertThat(send(tokens.get(role), operation.method, path, null).statusCode())
+            assertThat(send(tokens.get(role), operation.method(), path, null).statusCode())
                     .as(role)
                     .isNotIn(401, 403);
         }
@@ -170,11 +153,11 @@ class SecureApiTest extends SecureApiFixture {
     @Test
     void viewersOnlyReadMetadataAndOperatorsCannotGainAccess() {
         for (Operation operation : operations()) {
-            if (!operation.method.equals("GET") || operation.path.matches(".*/(data|digest)")) {
-                assertThat(operation.role).as("%s", operation).isNotEqualTo("viewer");
+            if (!operation.method().equals("GET") || operation.path().matches(".*/(data|digest)")) {
+                assertThat(operation.role()).as("%s", operation).isNotEqualTo("viewer");
             }
-            if (operation.path.matches("/v1/(tokens|join-tokens|keys/).*")) {
-                assertThat(operation.role).as("%s", operation).isEqualTo("admin");
+            if (operation.path().matches("/v1/(tokens|join-tokens|keys/).*")) {
+                assertThat(operation.role()).as("%s", operation).isEqualTo("admin");
             }
         }
         assertThat(operations()).contains(new Operation("GET", "/metrics", "viewer"));
@@ -238,7 +221,7 @@ class SecureApiTest extends SecureApiFixture {
 
     @Test
     void onlyTheHashOfATokenIsStoredAlsoWithAnIdempotencyKey() throws Exception {
-        var body = new AccessSchemas.CreateToken("ci", "admin", null);
+        var body = new AccessSchemas.CreateToken("ci", "admin", null, null);
         String secret =
                 json(send(ROOT, "POST", "/v1/tokens", body, "Idempotency-Key", "k"))
                         .path("secret")

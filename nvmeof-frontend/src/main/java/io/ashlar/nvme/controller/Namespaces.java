@@ -74,7 +74,7 @@ final class Namespaces {
         return one != null
                 && other != null
                 && one.bytes() == other.bytes()
-                && one.isProtected() == other.isProtected()
+                && one.isWriteProtected() == other.isWriteProtected()
                 && one.hasCache() == other.hasCache();
     }
 
@@ -103,7 +103,7 @@ final class Namespaces {
                 volume.identity(),
                 anaGroup(volumes.paths(volume.id())),
                 volume.atomicBytes(),
-                volume.isProtected(),
+                volume.isWriteProtected(),
                 volume.hasCache());
     }
 

@@ -144,6 +144,8 @@ final class JobFlaws {
                 state.versions(),
                 state.recovery(),
                 state.imports(),
-                state.access());
+                state.access(),
+                state.mappingBook(),
+                state.projects());
     }
 }

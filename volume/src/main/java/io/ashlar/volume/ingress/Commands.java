@@ -136,7 +136,10 @@ final class Commands {
         if (volume == null || !Visibility.isVisible(view, association.id.host(), volume)) {
             return IoError.NO_SUCH_VOLUME;
         }
-        return CommandChecks.check(command.request, volume);
+        IoError invalid = CommandChecks.check(command.request, volume);
+        return invalid != null
+                ? invalid
+                : Visibility.refusal(view, association.id.host(), volume, command.request);
     }
 
     /** Continues a command that has waited for memory. The view may have changed meanwhile. */

@@ -1,5 +1,10 @@
 package io.ashlar.volume.ingress;
 
+import org.jspecify.annotations.Nullable;
+import io.ashlar.volume.IoRequest;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.volume.IoError;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Durability;
@@ -23,12 +28,15 @@ public final class Visibility {
      */
     public static SortedMap<Integer, VolumeInfo> volumes(ControlState view, String host) {
         SortedMap<Integer, VolumeInfo> visible = new TreeMap<>();
+        if (isFenced(view, host)) {
+            return Collections.emptySortedMap();
+        }
         SortedSet<VolumeId> mapped = new TreeSet<>();
         view.mappingsOf(host)
                 .forEach((lun, mapping) -> {
                     VolumeRecord volume = view.volumes().get(mapping.volume());
                     if (volume != null && !view.recovery().holds(volume.id())) {
-                        visible.put(lun, info(view, volume));
+                        visible.put(lun, info(view, volume, MappingTarget.of(mapping)));
                         mapped.add(volume.id());
                     }
                 });
@@ -36,7 +44,8 @@ public final class Visibility {
             if (volume.anyHostLun() >= 0
                     && !mapped.contains(volume.id())
                     && !view.recovery().holds(volume.id())) {
-                visible.putIfAbsent(volume.anyHostLun(), info(view, volume));
+                visible.putIfAbsent(
+                        volume.anyHostLun(), info(view, volume, MappingTarget.ANY_HOST));
             }
         }
         return Collections.unmodifiableSortedMap(visible);
@@ -48,7 +57,7 @@ public final class Visibility {
             ImportRecord running = view.imports().running().get(volume.id());
             return running != null && running.host().equals(host);
         }
-        if (view.recovery().holds(volume.id())) {
+        if (view.recovery().holds(volume.id()) || isFenced(view, host)) {
             return false;
         }
         if (volume.anyHostLun() >= 0) {
@@ -62,7 +71,46 @@ public final class Visibility {
         return false;
     }
 
-    private static VolumeInfo info(ControlState view, VolumeRecord volume) {
+    /** Why a host that sees a volume may not send it this request; null if it may. */
+    static @Nullable IoError refusal(
+            ControlState view, String host, VolumeRecord volume, IoRequest request) {
+        if (ReadOnlyRules.forbids(request) && isReadOnly(view, host, volume)) {
+            return IoError.READ_ONLY;
+        }
+        // A copy token lets its bearer read the source, but not from another project.
+        VolumeRecord source =
+                request instanceof IoRequest.WriteCopy copy
+                        ? view.volumes().get(copy.source().volume())
+                        : null;
+        boolean isForeign =
+                source != null
+                        && !Projects.projectOf(source.name())
+                                .equals(Projects.projectOf(volume.name()))
+                        && !isVisible(view, host, source);
+        return isForeign ? IoError.COPY_POINT_EXPIRED : null;
+    }
+
+    /** Whether a host's mapping of a volume is read-only. An import has no mapping. */
+    public static boolean isReadOnly(ControlState view, String host, VolumeRecord volume) {
+        if (!view.mappingBook().modes().containsKey(volume.id()) || ImportRecord.isImport(host)) {
+            return false;
+        }
+        for (Mapping mapping : view.mappingsOf(host).values()) {
+            if (mapping.volume().equals(volume.id())) {
+                return view.mappingBook()
+                        .modeOf(volume.id(), MappingTarget.of(mapping))
+                        .isReadOnly();
+            }
+        }
+        return view.mappingBook().modeOf(volume.id(), MappingTarget.ANY_HOST).isReadOnly();
+    }
+
+    private static boolean isFenced(ControlState view, String host) {
+        SortedSet<String> fenced = view.mappingBook().fencedHosts();
+        return !fenced.isEmpty() && fenced.contains(view.knownName(host));
+    }
+
+    private static VolumeInfo info(ControlState view, VolumeRecord volume, MappingTarget target) {
         return new VolumeInfo(
                 volume.id(),
                 volume.name(),
@@ -70,6 +118,7 @@ public final class Visibility {
                 volume.logicalBlockBytes(),
                 volume.identity(),
                 volume.reservations().protection().isSet(),
+                view.mappingBook().modeOf(volume.id(), target).isReadOnly(),
                 view.settings().explicitAlua(),
                 PartPlan.atomicBytes(volume.chunkBytes()),
                 volume.traits().durability() == Durability.REPLICATED);

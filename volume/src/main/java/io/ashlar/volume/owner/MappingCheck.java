@@ -1,5 +1,6 @@
 package io.ashlar.volume.owner;
 
+import io.ashlar.volume.ingress.ReadOnlyRules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ImportRecord;
@@ -66,6 +67,20 @@ final class MappingCheck {
             cached.add(host);
         }
         return isMapped;
+    }
+
+    /**
+     * Whether the part's host has a read-only mapping that forbids it, according to this node's
+     * view.
+     */
+    boolean isForbidden(OwnedPart part) {
+        ControlState view = context.metadata().state();
+        VolumeRecord record =
+                view.mappingBook().modes().containsKey(volume) ? view.volumes().get(volume) : null;
+        return record != null
+                && ReadOnlyRules.forbids(part.message.action())
+                && context.rules().has(Rule.MAPPING_CHECK)
+                && Visibility.isReadOnly(view, part.message.host(), record);
     }
 
     Verdict check(OwnedPart part) {

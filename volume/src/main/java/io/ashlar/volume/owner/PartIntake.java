@@ -197,7 +197,9 @@ final class PartIntake implements Admission.Gate {
                 || !isPermittedByReservations(part)) {
             return IoError.RESERVATION_CONFLICT;
         }
-        return isProtected() && part.message.action().isWriting() ? IoError.READ_ONLY : null;
+        return (isProtected() && part.message.action().isWriting()) || mappings.isForbidden(part)
+                ? IoError.READ_ONLY
+                : null;
     }
 
     private boolean isProtected() {

@@ -69,7 +69,9 @@ final class UnmapFences {
     }
 
     private boolean isFenced(OwnedPart part) {
-        return !mappings.isMapped(part.message.host()) && context.rules().has(Rule.UNMAP_DRAIN);
+        // The host may have been mapped again, read-only, before its writes were drained.
+        return (!mappings.isMapped(part.message.host()) || mappings.isForbidden(part))
+                && context.rules().has(Rule.UNMAP_DRAIN);
     }
 
     /** Called whenever a part completes. */

@@ -71,7 +71,7 @@ public final class WriteSames {
             // The host must send exactly one block. On a protected unit, libiscsi's test suite
             // expects the protection error first.
             task.check(
-                    unit.volume().isProtected()
+                    unit.volume().isWriteProtected()
                             ? Sense.WRITE_PROTECTED
                             : Sense.INVALID_FIELD_IN_CDB);
             return;

@@ -106,7 +106,7 @@ public record CopyList(int listId, List<Extent> extents) {
 
     /** Whether no destination is write-protected, in this node's view. */
     boolean isWritable() {
-        return extents.stream().noneMatch(extent -> extent.to().volume().isProtected());
+        return extents.stream().noneMatch(extent -> extent.to().volume().isWriteProtected());
     }
 
     /**

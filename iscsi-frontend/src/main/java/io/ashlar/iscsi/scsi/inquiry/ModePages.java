@@ -213,7 +213,7 @@ public final class ModePages {
                         ? new byte[0]
                         : blockDescriptor(unit, longLba, values);
         byte[] data = new byte[headerBytes + descriptor.length + pages.size()];
-        int device = (unit.volume().isProtected() ? WRITE_PROTECT : 0) | DPO_FUA;
+        int device = (unit.volume().isWriteProtected() ? WRITE_PROTECT : 0) | DPO_FUA;
         if (headerBytes == 4) {
             data[0] = (byte) (data.length - 1);
             data[2] = (byte) device;

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.wire.frozen;
 
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -249,7 +251,9 @@ public final class ControlStateCodec {
                 version >= VERSION_WITH_BUILDS ? VersionsCodec.read(in) : Versions.INITIAL,
                 version >= VERSION_WITH_RECOVERY ? RecoveryCodec.read(in) : Recovery.NONE,
                 imports,
-                version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY);
+                version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY,
+                MappingBook.EMPTY,
+                Projects.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

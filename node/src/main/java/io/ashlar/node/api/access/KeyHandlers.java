@@ -1,5 +1,6 @@
 package io.ashlar.node.api.access;
 
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.NodeId;
@@ -152,7 +153,11 @@ public final class KeyHandlers {
 
     /** Creates the key for an encrypted stream; other nodes can unwrap it too. */
     ClusterSchemas.StreamKey makeStreamKey() {
-        return view(StreamKey.create(shared()));
+        String project = ProjectContext.project();
+        return view(
+                project.isEmpty()
+                        ? StreamKey.create(shared())
+                        : StreamKey.of(shared(), ProjectStreamKeys.newKey(project)));
     }
 
     /** Unwraps the key of an encrypted stream for its reader. */
@@ -176,6 +181,13 @@ public final class KeyHandlers {
                                         "this is not a stream key wrapped with cluster key "
                                                 + sealed.key(),
                                         "the stream is corrupt; export it again"));
+        if (!caller.project().isEmpty() && !ProjectStreamKeys.belongsTo(key, caller.project())) {
+            throw new ApiException(
+                    403,
+                    "forbidden",
+                    "the stream was not exported with a token of project " + caller.project(),
+                    "ask an administrator to import it");
+        }
         LOG.info("the key of a sealed stream was opened for {}", caller);
         return view(new StreamKey(key, sealed));
     }

@@ -1,5 +1,6 @@
 package io.ashlar.node.api.access;
 
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
@@ -65,6 +66,9 @@ public final class TokenHandlers {
             throw ApiException.invalid(
                     "a token needs a name and a role", "the roles are admin, operator and viewer");
         }
+        if (wanted.project() != null) {
+            name = nameInProject(wanted.project(), name);
+        }
         long now = System.currentTimeMillis();
         Long seconds = wanted.lifetimeSeconds();
         long expires = seconds == null ? 0 : now + lifetime(seconds, LIFETIME_MAX).toMillis();
@@ -83,6 +87,13 @@ public final class TokenHandlers {
         return ApiResponse.secret(
                 201,
                 new AccessSchemas.NewToken(view(token, caller.token()), secret, caFingerprint));
+    }
+
+    private String nameInProject(String project, String name) {
+        if (!control.current().projects().all().containsKey(project)) {
+            throw ProjectHandlers.notFound(project);
+        }
+        return Projects.qualified(project, name);
     }
 
     static Duration lifetime(long seconds, Duration max) {
@@ -144,12 +155,14 @@ public final class TokenHandlers {
     }
 
     private static AccessSchemas.Token view(ApiToken token, @Nullable String creator) {
+        String project = Projects.projectOf(token.name());
         return new AccessSchemas.Token(
                 token.name(),
                 token.role().label(),
                 time(token.createdMillis()),
                 token.expiresMillis() == 0 ? null : time(token.expiresMillis()),
-                creator);
+                creator,
+                project.isEmpty() ? null : project);
     }
 
     public static String time(long millis) {

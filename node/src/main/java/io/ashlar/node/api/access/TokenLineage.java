@@ -30,7 +30,8 @@ final class TokenLineage {
         for (AuditEntry entry : state.administration().audit()) {
             if (entry.action().equals(CREATION)) {
                 Matcher name = NAME.matcher(entry.detail());
-                if (name.find()) {
+                // A project's token has another name than the request gave, and a recorded creator.
+                if (name.find() && !entry.detail().contains("\"project\":")) {
                     onCreated(name.group(1), entry.token());
                 }
             }

@@ -1,5 +1,6 @@
 package io.ashlar.node.api.cluster;
 
+import io.ashlar.nvme.NvmeTargetConfig;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.ClusterSchemas.Health;
 import io.ashlar.api.NodeSchemas;
@@ -44,7 +45,9 @@ public final class ClusterHandlers {
     }
 
     public void addRoutes(Routes routes) {
-        routes.get("/v1/status", (r, p) -> ApiResponse.ok(status()));
+        routes.get(
+                "/v1/status",
+                (r, p) -> ApiResponse.ok(ProjectStatus.of(status(), control.unfiltered())));
         routes.get("/v1/local", (r, p) -> ApiResponse.ok(local()));
         routes.numbered("/v1/nodes", r -> nodes(), NodeSchemas.Node::id);
         routes.get("/v1/nodes/{node}", (r, p) -> ApiResponse.ok(node(p.get("node"))));
@@ -209,11 +212,14 @@ public final class ClusterHandlers {
                 state.jobs().open().map(job -> JobHandlers.view(state, job)).toList(),
                 LinkViews.view(survey.lostLinks()),
                 UpgradeViews.formats(state),
-                CopyingViews.of(state, answers.values()));
+                CopyingViews.of(state, answers.values()),
+                state.nodes().values().stream().anyMatch(NodeRecord::hasNvme)
+                        ? NvmeTargetConfig.subsystemNqn(state.clusterId())
+                        : null);
     }
 
     List<NodeSchemas.Node> nodes() {
-        return views(control.newestKnown()).nodes();
+        return views(control.newestKnown()).nodes().stream().map(ProjectStatus::of).toList();
     }
 
     /** One node; works without a leader if the local view has the node. */

@@ -1,5 +1,8 @@
 package io.ashlar.node.api.cluster;
 
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.Mapping;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.ClusterSchemas.Health;
 import io.ashlar.api.HostSchemas;
@@ -157,6 +160,7 @@ public final class ClusterViews {
                                         state.volumes().values().stream()
                                                 .filter(v ->
                                                         v.pool() == pool.id() && !v.isTrashed())
+                                                .filter(this::isNoView)
                                                 .count(),
                                 QosHandlers.viewIfAny(state.qos().ofPool(pool.id()))))
                 .toList();
@@ -221,6 +225,7 @@ public final class ClusterViews {
     public List<VolumeSchemas.Volume> volumes() {
         return state.volumes().values().stream()
                 .filter(v -> !v.isTrashed())
+                .filter(this::isNoView)
                 .map(v -> volume(v, null))
                 .toList();
     }
@@ -256,6 +261,7 @@ public final class ClusterViews {
                 volume.owner().node().value(),
                 volume.accessEpoch(),
                 volume.anyHostLun() < 0 ? null : volume.anyHostLun(),
+                flag(state.mappingBook().modeOf(volume.id(), MappingTarget.ANY_HOST).isReadOnly()),
                 mappingsByVolume().getOrDefault(volume.name(), List.of()),
                 chunks,
                 primaries,
@@ -272,25 +278,36 @@ public final class ClusterViews {
                 null);
     }
 
+    private boolean isNoView(VolumeRecord volume) {
+        return !state.mappingBook().snapshotViews().containsKey(volume.id());
+    }
+
     private @Nullable Long imported(VolumeRecord volume) {
         ImportRecord running = state.imports().running().get(volume.id());
         return running == null ? null : running.isChecked() ? running.position() : 0;
     }
 
     public List<HostSchemas.Mapping> mappings() {
-        List<HostSchemas.Mapping> all = new ArrayList<>();
-        state.mappings()
-                .values()
-                .forEach(ofHost ->
-                        ofHost.values()
-                                .forEach(m ->
-                                        all.add(
-                                                new HostSchemas.Mapping(
-                                                        m.host(),
-                                                        nameOf(m.volume()),
-                                                        m.lun(),
-                                                        m.group().orElse(null)))));
-        return all;
+        return state.mappings().values().stream()
+                .flatMap(ofHost -> ofHost.values().stream())
+                .map(this::mapping)
+                .toList();
+    }
+
+    private HostSchemas.Mapping mapping(Mapping mapping) {
+        MappingMode mode = state.mappingBook().modeOf(mapping.volume(), MappingTarget.of(mapping));
+        return new HostSchemas.Mapping(
+                mapping.host(),
+                nameOf(mapping.volume()),
+                mapping.lun(),
+                mapping.group().orElse(null),
+                flag(mode.isReadOnly()),
+                flag(mode.isExclusive()));
+    }
+
+    /** A flag that is absent from the JSON unless it is set. */
+    public static @Nullable Boolean flag(boolean isSet) {
+        return isSet ? true : null;
     }
 
     private Map<String, List<HostSchemas.Mapping>> mappingsByVolume() {
@@ -321,8 +338,16 @@ public final class ClusterViews {
     public HostSchemas.HostGroup hostGroup(HostGroup group) {
         List<HostSchemas.GroupMapping> mappings = new ArrayList<>();
         group.volumes()
-                .forEach((lun, volume) ->
-                        mappings.add(new HostSchemas.GroupMapping(nameOf(volume), lun)));
+                .forEach((lun, volume) -> {
+                    MappingMode mode =
+                            state.mappingBook().modeOf(volume, MappingTarget.group(group.name()));
+                    mappings.add(
+                            new HostSchemas.GroupMapping(
+                                    nameOf(volume),
+                                    lun,
+                                    flag(mode.isReadOnly()),
+                                    flag(mode.isExclusive())));
+                });
         return new HostSchemas.HostGroup(group.name(), List.copyOf(group.hosts()), mappings);
     }
 
@@ -357,6 +382,8 @@ public final class ClusterViews {
                         .map(Map.Entry::getKey)
                         .toList(),
                 dhchap(keys),
-                keys.tls().isPresent());
+                keys.tls().isPresent(),
+                flag(state.mappingBook().fencedHosts().contains(name)),
+                state.projects().hosts().get(name));
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.node.api.hosts;
 
+import io.ashlar.node.api.ProjectContext;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.VolumeId;
@@ -17,10 +19,12 @@ import java.util.List;
 public final class HostGroupHandlers {
     private final ControlAccess control;
     private final Unmapping unmapping;
+    private final Mapper mapper;
 
-    public HostGroupHandlers(ControlAccess control, Unmapping unmapping) {
+    public HostGroupHandlers(ControlAccess control, Unmapping unmapping, Mapper mapper) {
         this.control = control;
         this.unmapping = unmapping;
+        this.mapper = mapper;
     }
 
     public void addRoutes(Routes routes) {
@@ -102,17 +106,15 @@ public final class HostGroupHandlers {
     void remove(String name, String host) {
         unmapping.submit(
                 new Command.LeaveHostGroup(name, InitiatorName.normalized(host)),
-                state -> {
-                    HostGroup group = state.hostGroups().get(name);
+                _ -> {
+                    HostGroup group =
+                            control.unfiltered().hostGroups().get(ProjectContext.qualified(name));
                     return group == null ? List.of() : group.volumes().values();
                 });
     }
 
     HostSchemas.GroupMapping map(String name, String volume, HostSchemas.MapVolume request) {
-        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        int lun = request.lun() == null ? -1 : request.lun();
-        long given = control.submit(new Command.MapVolumeToGroup(name, id, lun)).value();
-        return new HostSchemas.GroupMapping(volume, (int) given);
+        return mapper.map(MappingTarget.group(name), volume, request);
     }
 
     void unmap(String name, String volume) {

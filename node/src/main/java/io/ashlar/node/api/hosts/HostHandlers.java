@@ -1,5 +1,7 @@
 package io.ashlar.node.api.hosts;
 
+import io.ashlar.metadata.state.MappingTarget;
+import java.util.TreeSet;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.VolumeId;
@@ -29,10 +31,12 @@ public final class HostHandlers {
 
     private final ControlAccess control;
     private final Unmapping unmapping;
+    private final Mapper mapper;
 
-    public HostHandlers(ControlAccess control, Unmapping unmapping) {
+    public HostHandlers(ControlAccess control, Unmapping unmapping, Mapper mapper) {
         this.control = control;
         this.unmapping = unmapping;
+        this.mapper = mapper;
     }
 
     public void addRoutes(Routes routes) {
@@ -57,6 +61,14 @@ public final class HostHandlers {
                 "DELETE",
                 "/v1/hosts/{host}/nqns/{nqn}",
                 (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), false)));
+        routes.add(
+                "PUT",
+                "/v1/hosts/{host}/fence",
+                (r, p) -> ApiResponse.ok(fence(p.get("host"), true)));
+        routes.add(
+                "DELETE",
+                "/v1/hosts/{host}/fence",
+                (r, p) -> ApiResponse.ok(fence(p.get("host"), false)));
         routes.named("/v1/mappings", r -> mappings(), m -> m.host() + " " + m.volume());
         routes.add(
                 "PUT",
@@ -127,9 +139,31 @@ public final class HostHandlers {
             control.submit(command);
         } else {
             unmapping.submit(
-                    command,
-                    state ->
-                            state.mappingsOf(name).values().stream().map(Mapping::volume).toList());
+                    command, state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
+        }
+        return show(name);
+    }
+
+    /** Includes the volumes that an administrator has mapped from outside the caller's project. */
+    private List<VolumeId> mappedTo(String host) {
+        return control.unfiltered().mappingsOf(host).values().stream()
+                .map(Mapping::volume)
+                .toList();
+    }
+
+    /** Answers a fence only when none of the host's I/O can take effect any more. */
+    HostSchemas.Host fence(String host, boolean isFenced) {
+        String name = InitiatorName.normalized(host);
+        control.submit(new Command.FenceHost(name, isFenced));
+        if (isFenced) {
+            control.current();
+            // All volumes that it may have seen; an unmap that ended with not_fenced must be
+            // repeated.
+            var volumes = new TreeSet<>(mappedTo(name));
+            control.unfiltered().volumes().values().stream()
+                    .filter(volume -> volume.anyHostLun() >= 0)
+                    .forEach(volume -> volumes.add(volume.id()));
+            unmapping.fence(volumes, "the host is marked as fenced, but its I/O");
         }
         return show(name);
     }
@@ -144,10 +178,9 @@ public final class HostHandlers {
 
     HostSchemas.Mapping map(String name, String volume, HostSchemas.MapVolume request) {
         String host = InitiatorName.normalized(name);
-        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        int lun = request.lun() == null ? -1 : request.lun();
-        long given = control.submit(new Command.MapVolume(new Mapping(host, id, lun))).value();
-        return new HostSchemas.Mapping(host, volume, (int) given, null);
+        HostSchemas.GroupMapping made = mapper.map(MappingTarget.host(host), volume, request);
+        return new HostSchemas.Mapping(
+                host, volume, made.lun(), null, made.readOnly(), made.exclusive());
     }
 
     void unmap(String host, String volume) {
@@ -157,10 +190,7 @@ public final class HostHandlers {
 
     /** Maps a volume to every host, registered or not. */
     HostSchemas.GroupMapping mapToEvery(String volume, HostSchemas.MapVolume request) {
-        VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        int lun = request.lun() == null ? -1 : request.lun();
-        long given = control.submit(new Command.MapToEveryHost(id, lun)).value();
-        return new HostSchemas.GroupMapping(volume, (int) given);
+        return mapper.map(MappingTarget.ANY_HOST, volume, request);
     }
 
     void unmapFromEvery(String volume) {

@@ -1,5 +1,6 @@
 package io.ashlar.node.api.hosts;
 
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.HostSchemas.HostPath;
 import io.ashlar.api.HostSchemas.HostPaths;
 import io.ashlar.common.NodeId;
@@ -51,6 +52,10 @@ public final class PathHandlers {
         Map<NodeId, HostPaths> answers = peers.get(others, LOCAL_PATH, HostPaths.class);
         List<HostPath> paths = new ArrayList<>(local().paths());
         answers.values().forEach(answer -> paths.addAll(answer.paths()));
+        if (!ProjectContext.project().isEmpty()) {
+            ControlState own = control.newest();
+            paths.removeIf(path -> !own.hosts().containsKey(path.host()));
+        }
         paths.sort(ORDER);
         return new HostPaths(
                 paths,

@@ -67,15 +67,57 @@ public final class Unmapping {
             notFound = e;
         }
         volumes.addAll(affected.apply(control.newest()));
+        fence(volumes, "the mapping is removed, but the host's I/O");
         if (!ChangeRequest.isCurrentDryRun()) {
-            fence(volumes);
+            volumes.forEach(this::deleteIfUnusedView);
         }
         if (notFound != null) {
             throw notFound;
         }
     }
 
-    private void fence(Collection<VolumeId> volumes) {
+    /**
+     * Deletes the view of a snapshot after its last unmap. If that fails, repeating the unmap does
+     * it.
+     */
+    private void deleteIfUnusedView(VolumeId id) {
+        ControlState state = control.unfiltered();
+        VolumeRecord view = state.volumes().get(id);
+        if (view == null
+                || !state.mappingBook().snapshotViews().containsKey(id)
+                || state.mappingBook().modes().containsKey(id)) {
+            return;
+        }
+        try {
+            control.submittedPlain(done ->
+                    local.snapshots()
+                            .change(
+                                    List.of(id),
+                                    epochs ->
+                                            new Command.KeepMappings(
+                                                    new Command.DeleteVolume(
+                                                            id, epochs.getOrDefault(id, 0L))),
+                                    Runnable::run,
+                                    done));
+        } catch (ApiException e) {
+            if (e.status() != 404
+                    && !e.failure().code().equals("in_use")) { // neither deleted nor mapped again
+                throw ApiException.unknownOutcome(
+                        "the snapshot is unmapped, but cannot be deleted yet, because its view is left",
+                        "repeat the request");
+            }
+        }
+    }
+
+    /**
+     * Waits until the owners have drained the I/O that the current mappings do not permit.
+     *
+     * @param subject of "may not have stopped" in the error
+     */
+    void fence(Collection<VolumeId> volumes, String subject) {
+        if (ChangeRequest.isCurrentDryRun()) {
+            return;
+        }
         Map<VolumeId, CompletableFuture<Boolean>> results = new TreeMap<>();
         for (VolumeId volume : volumes) {
             var result = new CompletableFuture<Boolean>();
@@ -98,7 +140,8 @@ public final class Unmapping {
         throw new ApiException(
                 504,
                 "not_fenced",
-                "the mapping is removed, but the host's I/O may not have stopped: no owner of "
+                subject
+                        + " may not have stopped: no owner of "
                         + names
                         + (more > 0 ? " and " + more + " more" : "")
                         + " confirmed it within "

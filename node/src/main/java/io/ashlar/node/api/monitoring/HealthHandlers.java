@@ -1,5 +1,10 @@
 package io.ashlar.node.api.monitoring;
 
+import io.ashlar.node.api.ProjectContext;
+import io.ashlar.node.health.ProjectMetrics;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.metrics.VolumeMetrics;
+import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.HealthMute;
@@ -56,7 +61,12 @@ public final class HealthHandlers {
 
     /** Scrapes are frequent, so they do not ask the leader whether the view is current. */
     ApiResponse metrics() {
-        String text = local.metrics() + ClusterMetrics.of(cluster.survey(control.newest()));
+        ControlState state = control.newest();
+        String text =
+                (ProjectContext.project().isEmpty()
+                                ? local.metrics() + ClusterMetrics.of(cluster.survey(state))
+                                : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
+                        + ProjectMetrics.of(ProjectHandlers.visible(control.unfiltered()));
         return new ApiResponse(
                 200,
                 "text/plain; version=0.0.4; charset=utf-8",

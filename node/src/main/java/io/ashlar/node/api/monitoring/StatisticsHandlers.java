@@ -1,5 +1,6 @@
 package io.ashlar.node.api.monitoring;
 
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.StatisticsSchemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
@@ -84,10 +85,14 @@ public final class StatisticsHandlers {
     StatisticsSchemas.Activity all(ApiRequest request) {
         int seconds = seconds(request);
         SortedMap<NodeId, Counted> counted = measure(seconds);
+        ControlState state = control.newest();
+        boolean seesAll = ProjectContext.project().isEmpty();
         List<StatisticsSchemas.NodeActivity> nodes = new ArrayList<>();
         counted.forEach((node, counts) -> {
             Totals totals = new Totals();
-            counts.total().keySet().forEach(volume -> totals.add(counts, volume));
+            counts.total().keySet().stream()
+                    .filter(volume -> seesAll || state.volumes().containsKey(volume))
+                    .forEach(volume -> totals.add(counts, volume));
             nodes.add(
                     new StatisticsSchemas.NodeActivity(
                             node.value(),
@@ -97,7 +102,7 @@ public final class StatisticsHandlers {
                             totals.of(IoKind.OTHER)));
         });
         List<StatisticsSchemas.VolumeActivity> volumes = new ArrayList<>();
-        for (VolumeRecord volume : control.newest().volumes().values()) {
+        for (VolumeRecord volume : state.volumes().values()) {
             if (!volume.isTrashed()) {
                 volumes.add(activity(volume, counted));
             }

@@ -1,5 +1,6 @@
 package io.ashlar.node.api.volumes;
 
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.NodeId;
@@ -32,12 +33,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about volumes. */
 public final class VolumeHandlers {
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+
     private static final String POOL_DEFAULT = "default";
     private static final String SYNC = "sync";
     public static final String REPLICATED = "replicated";
@@ -76,7 +76,8 @@ public final class VolumeHandlers {
                 "DELETE",
                 "/v1/volumes/{volume}",
                 (r, p) -> {
-                    delete(p.get("volume"), r.flag("now"));
+                    ControlAccess.keepingMappings(
+                            r.flag("ifUnmapped"), () -> delete(p.get("volume"), r.flag("now")));
                     return ApiResponse.empty();
                 });
         routes.add(
@@ -193,7 +194,7 @@ public final class VolumeHandlers {
 
     private static String name(VolumeSchemas.CreateVolume request) {
         String name = request.name();
-        if (name == null || !NAME.matcher(name).matches()) {
+        if (name == null || !Projects.isWellFormed(name)) {
             throw ApiException.invalid(
                     name == null ? "'name' is missing" : "'" + name + "' is not a valid name",
                     "give 1 to 63 letters, digits, dots, dashes or underscores, a letter or digit"

@@ -1,0 +1,30 @@
+package io.ashlar.cli.commands;
+
+import org.jspecify.annotations.Nullable;
+import io.ashlar.api.HostSchemas;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of {@code ashlar volume map}. One that is not given is not sent, since older nodes
+ * refuse it.
+ */
+final class MappingOptions {
+    @Option(names = "--read-only", description = "The hosts see a write-protected disk.")
+    private @Nullable Boolean readOnly;
+
+    @Option(
+            names = "--exclusive",
+            description =
+                    "Refuse if the volume has another mapping, and refuse others while this one exists.")
+    private @Nullable Boolean exclusive;
+
+    @Option(
+            names = "--avoid-lun-reuse",
+            description =
+                    "Skip the last 128 LUNs that the hosts have lost, for which they may have stale devices.")
+    private @Nullable Boolean avoidLunReuse;
+
+    HostSchemas.MapVolume request(@Nullable Integer lun) {
+        return new HostSchemas.MapVolume(lun, readOnly, exclusive, avoidLunReuse);
+    }
+}

@@ -1,0 +1,204 @@
+package io.ashlar.cli.commands;
+
+import io.ashlar.cli.common.Connection;
+import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
+import io.ashlar.cli.client.ApiClient;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.api.ProjectSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.common.ByteSize;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.node.MissingNode;
+import io.ashlar.cli.text.Table;
+
+/** {@code ashlar project}. */
+@Command(
+        name = "project",
+        description = {
+            "Manage projects, which have their own volumes, hosts, tokens and quotas.",
+            "Other tokens name a project's volumes, host groups and schedules as PROJECT:NAME. 'ashlar token create --project' makes a token that sees only the project."
+        })
+public final class ProjectCommand {
+    private static final String PATH = "/v1/projects";
+    private static final String UNLIMITED = "unlimited";
+
+    /** The quota options. */
+    static final class QuotaOptions {
+        @Option(
+                names = "--capacity",
+                paramLabel = "SIZE",
+                description = "Sum of the volumes' sizes, such as 10TiB, or 'unlimited'.")
+        private @Nullable String capacity;
+
+        @Option(
+                names = "--volumes",
+                paramLabel = "COUNT",
+                description = "Number of volumes, or 'unlimited'.")
+        private @Nullable String volumes;
+
+        @Option(
+                names = "--snapshots",
+                paramLabel = "COUNT",
+                description = "Number of snapshots, or 'unlimited'.")
+        private @Nullable String snapshots;
+
+        @Option(
+                names = "--hosts",
+                paramLabel = "COUNT",
+                description = "Number of hosts, or 'unlimited'.")
+        private @Nullable String hosts;
+
+        boolean isEmpty() {
+            return capacity == null && volumes == null && snapshots == null && hosts == null;
+        }
+
+        /** Takes the quotas that have no option from {@code present}, their JSON. */
+        ProjectSchemas.Quotas over(JsonNode present, Connection connection) {
+            return new ProjectSchemas.Quotas(
+                    quota(capacity, present.path("bytes"), ByteSize::parse, connection),
+                    quota(volumes, present.path("volumes"), Long::parseLong, connection),
+                    quota(snapshots, present.path("snapshots"), Long::parseLong, connection),
+                    quota(hosts, present.path("hosts"), Long::parseLong, connection));
+        }
+
+        private static @Nullable Long quota(
+                @Nullable String text,
+                JsonNode present,
+                ToLongFunction<String> parser,
+                Connection connection) {
+            if (text == null) {
+                return present.isNumber() ? present.asLong() : null;
+            }
+            try {
+                return text.equals(UNLIMITED) ? null : parser.applyAsLong(text);
+            } catch (IllegalArgumentException _) {
+                throw connection.usage(
+                        "'"
+                                + text
+                                + "' is not a quota; give a size such as 10TiB for --capacity, a number for the others, or 'unlimited'");
+            }
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Create a project; quotas that are not given are unlimited.")
+    void create(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "PROJECT", description = "Its name.") String project,
+            @Mixin QuotaOptions quotas) {
+        var request =
+                new ProjectSchemas.CreateProject(
+                        project, quotas.over(MissingNode.getInstance(), connection));
+        connection.print(
+                connection.client().change("POST", PATH, request),
+                () -> "project " + project + " created\n");
+    }
+
+    @Command(name = "list", description = "List the projects with their usage and quotas.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(json, () -> table(Views.of(json, ProjectSchemas.Project[].class)));
+    }
+
+    @Command(name = "show", description = "Show a project's usage and quotas.")
+    void show(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "PROJECT", description = "Its name.") String project) {
+        print(connection, connection.client().get(path(project)));
+    }
+
+    @Command(
+            name = "set",
+            description =
+                    "Change a project's quotas. One below the usage removes nothing, and stops its growth.")
+    void set(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "PROJECT", description = "Its name.") String project,
+            @Mixin QuotaOptions quotas) {
+        if (quotas.isEmpty()) {
+            throw connection.usage("give --capacity, --volumes, --snapshots or --hosts");
+        }
+        ApiClient client = connection.client();
+        JsonNode present = client.get(path(project)).path("quotas");
+        print(
+                connection,
+                client.change("PUT", path(project) + "/quotas", quotas.over(present, connection)));
+    }
+
+    @Command(
+            name = "add-host",
+            description = "Put an existing host into a project; its mappings are kept.")
+    void addHost(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "PROJECT", description = "The project.") String project,
+            @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
+                    String host) {
+        JsonNode json = connection.client().change("PUT", member(project, host), null);
+        connection.print(json, () -> host + " is in project " + project + "\n");
+    }
+
+    @Command(
+            name = "remove-host",
+            description = "Take a host out of a project; its mappings are kept.")
+    void removeHost(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "PROJECT", description = "The project.") String project,
+            @Parameters(paramLabel = "HOST", description = "The host's initiator name.")
+                    String host) {
+        JsonNode json = connection.client().change("DELETE", member(project, host), null);
+        connection.print(json, () -> host + " is not in project " + project + "\n");
+    }
+
+    @Command(name = "delete", description = "Delete a project that has nothing in it.")
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "PROJECT", description = "Its name.") String project) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete project " + project, false),
+                "DELETE",
+                path(project),
+                null,
+                _ -> "project " + project + " deleted\n");
+    }
+
+    private static String path(String project) {
+        return PATH + "/" + ApiClient.segment(project);
+    }
+
+    private static String member(String project, String host) {
+        return path(project) + "/hosts/" + ApiClient.segment(host);
+    }
+
+    private static void print(Connection connection, JsonNode project) {
+        connection.print(project, () -> table(Views.of(project, ProjectSchemas.Project.class)));
+    }
+
+    private static String table(ProjectSchemas.Project... projects) {
+        Table table = new Table("PROJECT", "CAPACITY", "VOLUMES", "SNAPSHOTS", "HOSTS", "IN TRASH");
+        for (var project : projects) {
+            var used = project.used();
+            var quotas = project.quotas();
+            table.row(
+                    project.name(),
+                    share(used.bytes(), quotas.bytes(), ByteSize::format),
+                    share(used.volumes(), quotas.volumes(), Long::toString),
+                    share(used.snapshots(), quotas.snapshots(), Long::toString),
+                    share(used.hosts(), quotas.hosts(), Long::toString),
+                    ByteSize.format(project.trashed().bytes()));
+        }
+        return table.render();
+    }
+
+    private static String share(long used, @Nullable Long quota, LongFunction<String> format) {
+        return format.apply(used) + (quota == null ? "" : " of " + format.apply(quota));
+    }
+}

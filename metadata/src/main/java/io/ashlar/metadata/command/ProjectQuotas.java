@@ -1,0 +1,122 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.metadata.state.ProjectUsage;
+import io.ashlar.metadata.command.Outcome.Reason;
+import java.util.function.ToLongFunction;
+import io.ashlar.metadata.state.ProjectAmounts;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.state.Limits;
+
+/**
+ * Refuses any command that raises a project's usage above a quota. A project that is above a
+ * lowered quota can still do everything that does not raise that amount.
+ *
+ * <p>Deleting a volume frees its quota at once, although the trash still holds its data. So that
+ * repeated creation and deletion cannot fill the cluster, the usage with the trash is limited to
+ * twice the quota.
+ */
+final class ProjectQuotas {
+    private enum Resource {
+        BYTES("bytes", ProjectAmounts::bytes),
+        VOLUMES("volumes", ProjectAmounts::volumes),
+        SNAPSHOTS("snapshots", ProjectAmounts::snapshots),
+        HOSTS("hosts", ProjectAmounts::hosts);
+
+        final String unit;
+
+        @SuppressWarnings("ImmutableEnumChecker") // an accessor has no state
+        final ToLongFunction<ProjectAmounts> amount;
+
+        Resource(String unit, ToLongFunction<ProjectAmounts> amount) {
+            this.unit = unit;
+            this.amount = amount;
+        }
+
+        long of(ProjectAmounts amounts) {
+            return amount.applyAsLong(amounts);
+        }
+    }
+
+    private ProjectQuotas() {}
+
+    static @Nullable Result refusal(Step step, ControlState after) {
+        if (after.projects().all().isEmpty()) {
+            return null;
+        }
+        SortedMap<String, ProjectUsage> former = ProjectUsage.of(step.state());
+        for (var usage : ProjectUsage.of(after).entrySet()) {
+            Projects.Project project = after.projects().all().get(usage.getKey());
+            String excess =
+                    project == null
+                            ? null
+                            : excess(
+                                    project.quotas(),
+                                    former.getOrDefault(usage.getKey(), ProjectUsage.NONE),
+                                    usage.getValue());
+            if (excess != null) {
+                return step.rejected(
+                        Reason.QUOTA, "project " + usage.getKey() + " would have " + excess);
+            }
+        }
+        Result refusal =
+                tooMany(step, "host groups", step.state().hostGroups(), after.hostGroups());
+        return refusal != null
+                ? refusal
+                : tooMany(step, "schedules", step.state().schedules(), after.schedules());
+    }
+
+    private static @Nullable String excess(
+            ProjectAmounts quotas, ProjectUsage before, ProjectUsage after) {
+        for (Resource resource : Resource.values()) {
+            long quota = resource.of(quotas);
+            long live = resource.of(after.live());
+            if (live > quota && live > resource.of(before.live())) {
+                return live
+                        + " "
+                        + resource.unit
+                        + ", and its quota is "
+                        + quota
+                        + "; delete what is not needed, or have an administrator raise the quota";
+            }
+            long total = resource.of(after.total());
+            if (total - quota > quota && total > resource.of(before.total())) {
+                return total
+                        + " "
+                        + resource.unit
+                        + " including deleted ones, which is more than twice its quota of "
+                        + quota
+                        + "; purge the trash, or delete the snapshots and clones of deleted volumes";
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Result tooMany(
+            Step step, String kind, SortedMap<String, ?> before, SortedMap<String, ?> after) {
+        for (String name : after.keySet()) {
+            String project = Projects.projectOf(name);
+            if (!project.isEmpty()
+                    && !before.containsKey(name)
+                    && after.keySet().stream()
+                                    .map(Projects::projectOf)
+                                    .filter(project::equals)
+                                    .count()
+                            > Limits.GROUPS_AND_SCHEDULES_PER_PROJECT_MAX) {
+                return step.rejected(
+                        Reason.QUOTA,
+                        "project "
+                                + project
+                                + " has "
+                                + Limits.GROUPS_AND_SCHEDULES_PER_PROJECT_MAX
+                                + " "
+                                + kind
+                                + " already; delete one");
+            }
+        }
+        return null;
+    }
+}

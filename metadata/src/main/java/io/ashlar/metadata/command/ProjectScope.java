@@ -1,0 +1,98 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.ProjectView;
+import java.util.TreeMap;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeTraits;
+import java.util.List;
+
+/**
+ * Applies any command on behalf of a project (ADR 36), in two passes. The first runs on the
+ * project's view, so it rejects references to other objects as if they did not exist. The second
+ * runs on the whole state and gives the result; its rejections could name other objects, so their
+ * text is withheld.
+ */
+final class ProjectScope {
+    private ProjectScope() {}
+
+    static Result apply(Step step, Command.InProject command) {
+        ControlState state = step.state();
+        String project = command.project();
+        if (!state.projects().all().containsKey(project)) {
+            return ProjectRules.notFound(step, project);
+        }
+        ControlState view = ProjectView.of(state, project);
+        Result trial = ControlStateMachine.apply(view, step.index(), command.change());
+        if (trial.outcome() instanceof Outcome.Rejected rejected) {
+            return step.rejected(rejected.reason(), rejected.message());
+        }
+        if (!isConfined(view, trial.state())) {
+            return step.rejected(
+                    Reason.FORBIDDEN,
+                    "this affects the whole cluster, which a project's token cannot; ask an administrator");
+        }
+        var hosts = new TreeMap<>(state.projects().hosts());
+        for (String host : trial.state().hosts().keySet()) {
+            // Creating a host that exists succeeds, which must not take it from its project.
+            if (!view.hosts().containsKey(host) && state.hosts().containsKey(host)) {
+                return conflict(step, Reason.EXISTS);
+            }
+            hosts.put(host, project);
+        }
+        Result result =
+                ControlStateMachine.apply(
+                        ProjectView.localized(state, project), step.index(), command.change());
+        if (result.outcome() instanceof Outcome.Rejected rejected) {
+            return conflict(step, rejected.reason());
+        }
+        ControlState next = ProjectView.qualified(result.state(), project);
+        return new Result(next.withProjects(next.projects().withHosts(hosts)), result.outcome());
+    }
+
+    /** Whether nothing has changed but the project's own objects. */
+    private static boolean isConfined(ControlState before, ControlState after) {
+        return clusterParts(before).equals(clusterParts(after))
+                && after.jobs().all().values().stream()
+                        .allMatch(job -> ProjectView.volumeOf(job.kind()).isPresent())
+                && after.volumes().values().stream()
+                        .noneMatch(volume -> isNewForEveryHost(before, volume));
+    }
+
+    private static List<Object> clusterParts(ControlState state) {
+        return List.of(
+                state.clusterId(),
+                state.nodes(),
+                state.pools(),
+                state.placementGroups(),
+                state.qos().pools(),
+                state.settings(),
+                state.jobs().scrubs(),
+                state.administration(),
+                state.versions(),
+                state.recovery(),
+                state.access(),
+                state.projects());
+    }
+
+    /** A restore may bring back an any-host mapping that an administrator made. */
+    private static boolean isNewForEveryHost(ControlState before, VolumeRecord volume) {
+        VolumeRecord former = before.volumes().get(volume.id());
+        int formerLun =
+                former == null
+                        ? -1
+                        : former.traits()
+                                .trashed()
+                                .map(VolumeTraits.Trashed::anyHostLun)
+                                .orElse(former.anyHostLun());
+        return volume.anyHostLun() >= 0 && formerLun < 0;
+    }
+
+    private static Result conflict(Step step, Reason reason) {
+        return step.rejected(
+                reason,
+                "this conflicts with an initiator name, LUN, mapping, clone or limit outside the project; choose another name or LUN, or ask an administrator");
+    }
+}

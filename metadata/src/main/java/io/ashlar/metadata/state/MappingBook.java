@@ -1,0 +1,77 @@
+package io.ashlar.metadata.state;
+
+import java.util.SortedSet;
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.List;
+import io.ashlar.common.VolumeId;
+
+/**
+ * What format version 2 adds to hosts and their mappings. Immutable.
+ *
+ * @param modes of the mappings that do not have the default mode, including those that a trashed
+ *     volume gets back when it is restored
+ * @param fencedHosts hosts that have no access to any volume
+ * @param freedLuns the LUNs that each host has lost most recently, the newest last; those that
+ *     every host has lost are under the empty name
+ * @param snapshotViews the internal clones through which snapshots are mapped
+ */
+public record MappingBook(
+        SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> modes,
+        SortedSet<String> fencedHosts,
+        SortedMap<String, List<Integer>> freedLuns,
+        SortedMap<VolumeId, Source> snapshotViews) {
+    public static final MappingBook EMPTY =
+            new MappingBook(
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedSet(),
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedMap());
+
+    /**
+     * Between the names of a volume and its snapshot in the name of a view. No volume's name has
+     * it.
+     */
+    public static final char VIEW_SEPARATOR = '@';
+
+    /** The mode of a mapping. Its LUN finds the mapping without a scan. */
+    public record Entry(int lun, MappingMode mode) {}
+
+    /** The snapshot that an internal clone shows. */
+    public record Source(VolumeId volume, long layer) {}
+
+    public MappingMode modeOf(VolumeId volume, MappingTarget target) {
+        SortedMap<MappingTarget, Entry> ofVolume = modes.get(volume);
+        Entry entry = ofVolume == null ? null : ofVolume.get(target);
+        return entry == null ? MappingMode.DEFAULT : entry.mode();
+    }
+
+    public MappingBook with(VolumeId volume, MappingTarget target, Entry entry) {
+        var ofVolume = new TreeMap<>(modes.getOrDefault(volume, Collections.emptySortedMap()));
+        ofVolume.put(target, entry);
+        var all = new TreeMap<>(modes);
+        all.put(volume, Collections.unmodifiableSortedMap(ofVolume));
+        return withModes(all);
+    }
+
+    public MappingBook withModes(SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> others) {
+        return new MappingBook(
+                Collections.unmodifiableSortedMap(others), fencedHosts, freedLuns, snapshotViews);
+    }
+
+    public MappingBook withFencedHosts(SortedSet<String> others) {
+        return new MappingBook(
+                modes, Collections.unmodifiableSortedSet(others), freedLuns, snapshotViews);
+    }
+
+    public MappingBook withFreedLuns(SortedMap<String, List<Integer>> others) {
+        return new MappingBook(
+                modes, fencedHosts, Collections.unmodifiableSortedMap(others), snapshotViews);
+    }
+
+    public MappingBook withSnapshotViews(SortedMap<VolumeId, Source> others) {
+        return new MappingBook(
+                modes, fencedHosts, freedLuns, Collections.unmodifiableSortedMap(others));
+    }
+}

@@ -1,0 +1,66 @@
+package io.ashlar.metadata.state;
+
+import java.util.Collections;
+import java.util.SortedMap;
+
+/**
+ * The projects of a cluster (ADR 36). Immutable.
+ *
+ * <p>A volume, host group, schedule or token belongs to a project by its qualified name, {@code
+ * PROJECT:NAME}. Hosts are named by their initiators, so their projects are listed here.
+ *
+ * @param all by name
+ * @param hosts the project of each host that has one
+ */
+public record Projects(SortedMap<String, Project> all, SortedMap<String, String> hosts) {
+    public static final Projects EMPTY =
+            new Projects(Collections.emptySortedMap(), Collections.emptySortedMap());
+
+    private static final char SEPARATOR = ':';
+
+    /**
+     * A project.
+     *
+     * @param index the log index of its creation, which tells it from a deleted one of the same
+     *     name
+     */
+    public record Project(long index, ProjectAmounts quotas) {}
+
+    public static String qualified(String project, String name) {
+        return project + SEPARATOR + name;
+    }
+
+    /** Empty if the name is not qualified. */
+    public static String projectOf(String name) {
+        return name.substring(0, Math.max(0, name.indexOf(SEPARATOR)));
+    }
+
+    /** The name without its project. */
+    public static String localName(String name) {
+        return name.substring(name.indexOf(SEPARATOR) + 1);
+    }
+
+    /** Whether the text has the syntax of a plain or a qualified name. */
+    public static boolean isWellFormed(String name) {
+        return Names.isName(name)
+                || (Names.isName(projectOf(name)) && Names.isName(localName(name)));
+    }
+
+    /** Whether the text is a plain name, or a name in a project that exists. */
+    public boolean admits(String name) {
+        return Names.isName(name) || (isWellFormed(name) && all.containsKey(projectOf(name)));
+    }
+
+    /** Empty if the host is in no project. */
+    public String ofHost(String host) {
+        return hosts.getOrDefault(host, "");
+    }
+
+    public Projects withAll(SortedMap<String, Project> others) {
+        return new Projects(Collections.unmodifiableSortedMap(others), hosts);
+    }
+
+    public Projects withHosts(SortedMap<String, String> others) {
+        return new Projects(all, Collections.unmodifiableSortedMap(others));
+    }
+}

@@ -1,0 +1,42 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.WireFormatException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.wire.frozen.CommandCodec;
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBufUtil;
+
+/** A command of any format version within a protobuf message. */
+final class NestedCommands {
+    /** Bounds the recursion of the decoder. */
+    private static final int DEPTH_MAX = 4;
+
+    private static final ScopedValue<Integer> DEPTH = ScopedValue.newInstance();
+
+    private NestedCommands() {}
+
+    static ByteString write(Command command) {
+        ByteBuf out = Unpooled.buffer();
+        try {
+            CommandCodec.write(out, command);
+            return ByteString.copyFrom(ByteBufUtil.getBytes(out));
+        } finally {
+            out.release();
+        }
+    }
+
+    static Command read(ByteString bytes) {
+        int depth = DEPTH.orElse(0) + 1;
+        if (depth > DEPTH_MAX) {
+            throw new WireFormatException("commands are nested too deeply");
+        }
+        ByteBuf in = Unpooled.wrappedBuffer(bytes.toByteArray());
+        Command command = ScopedValue.where(DEPTH, depth).call(() -> CommandCodec.read(in));
+        if (in.isReadable()) {
+            throw new WireFormatException("bytes after a nested command");
+        }
+        return command;
+    }
+}

@@ -1,0 +1,84 @@
+package io.ashlar.node.api;
+
+import io.ashlar.security.Secrets;
+import io.ashlar.metadata.state.Names;
+import org.jspecify.annotations.Nullable;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Projects;
+import java.util.function.Supplier;
+import io.ashlar.metadata.state.ProjectView;
+
+/**
+ * The project of the request that the current thread handles (ADR 36). While it is set, {@link
+ * ControlAccess} returns the project's view of the state and wraps every command for the project,
+ * so handlers need not know about projects. Threads that a handler starts do not inherit it.
+ */
+public final class ProjectContext {
+    private static final ScopedValue<ProjectContext> CURRENT = ScopedValue.newInstance();
+
+    private final String project;
+
+    /**
+     * The last view, which a handler may ask for many times, and the state that it was made from.
+     */
+    private @Nullable ControlState view;
+
+    private @Nullable ControlState viewed;
+
+    private ProjectContext(String project) {
+        this.project = project;
+    }
+
+    /**
+     * @param project empty for a caller who is not limited to one
+     */
+    static <T> T call(String project, Supplier<T> handler) {
+        return ScopedValue.where(CURRENT, new ProjectContext(project)).call(handler::get);
+    }
+
+    /** Empty if the caller is not limited to a project. */
+    public static String project() {
+        return CURRENT.isBound() ? CURRENT.get().project : "";
+    }
+
+    /** The cluster-wide name of what the caller calls {@code name}. */
+    public static String qualified(String name) {
+        return project().isEmpty() ? name : Projects.qualified(project(), name);
+    }
+
+    static ControlState visible(ControlState state) {
+        return project().isEmpty() ? state : CURRENT.get().viewOf(state);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // states are immutable, and comparing them is slow
+    private ControlState viewOf(ControlState state) {
+        if (view == null || viewed != state) {
+            view = ProjectView.of(state, project);
+            viewed = state;
+        }
+        return view;
+    }
+
+    /**
+     * Gives each project its own idempotency keys. An invalid key is left for the state machine to
+     * refuse.
+     */
+    static ApiRequest withOwnKey(ApiRequest request, ControlState state) {
+        String name = request.caller().project();
+        Projects.Project record = state.projects().all().get(name);
+        if (record == null
+                || request.key().isEmpty()
+                || !Names.isWord(request.key(), Limits.REQUEST_KEY_MAX)) {
+            return request;
+        }
+        String key = Secrets.hash(name + " " + record.index() + " " + request.key());
+        return new ApiRequest(
+                request.method(),
+                request.path(),
+                request.query(),
+                request.body(),
+                request.caller(),
+                key);
+    }
+}
