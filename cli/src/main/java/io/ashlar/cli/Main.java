@@ -1,6 +1,5 @@
 package io.ashlar.cli;
 
-import io.ashlar.cli.commands.ProjectCommand;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.commands.ApiCommand;
@@ -14,6 +13,7 @@ import io.ashlar.cli.commands.KeyCommand;
 import io.ashlar.cli.commands.LoginCommand;
 import io.ashlar.cli.commands.NodeCommand;
 import io.ashlar.cli.commands.PoolCommand;
+import io.ashlar.cli.commands.ProjectCommand;
 import io.ashlar.cli.commands.RecoveryCommand;
 import io.ashlar.cli.commands.ScrubCommand;
 import io.ashlar.cli.commands.SnapshotCommand;

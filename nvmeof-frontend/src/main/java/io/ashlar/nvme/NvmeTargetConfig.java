@@ -1,9 +1,9 @@
 package io.ashlar.nvme;
 
-import java.util.UUID;
 import io.ashlar.common.Check;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * How a node serves NVMe.

@@ -1,7 +1,5 @@
 package io.ashlar.volume;
 
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.ProcessId;
@@ -20,8 +18,10 @@ import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.ImportBook;
 import io.ashlar.metadata.state.JobBoard;
 import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.QosSettings;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Versions;

@@ -1,25 +1,26 @@
 package io.ashlar.volume;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.reservation.Nexus;
+import io.ashlar.common.reservation.ReservationChange;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.HostRecord;
-import java.util.List;
+import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.replication.PgRequest;
+import io.ashlar.volume.owner.FenceRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import io.ashlar.replication.PgRequest;
-import io.ashlar.metadata.state.MappingMode;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.provider.ValueSource;
-import io.ashlar.common.VolumeId;
-import io.ashlar.volume.owner.FenceRules;
-import io.ashlar.common.ChunkId;
-import java.util.concurrent.CompletableFuture;
-import io.ashlar.common.reservation.Nexus;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.common.Payload;
-import io.ashlar.common.reservation.ReservationChange;
-import io.ashlar.metadata.state.ProjectAmounts;
-import java.time.Duration;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Read-only mappings and fenced hosts hold at the owner, whatever the ingress believes. Node 1 owns

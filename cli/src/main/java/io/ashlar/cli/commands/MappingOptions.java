@@ -1,7 +1,7 @@
 package io.ashlar.cli.commands;
 
-import org.jspecify.annotations.Nullable;
 import io.ashlar.api.HostSchemas;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**

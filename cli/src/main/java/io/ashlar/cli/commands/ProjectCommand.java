@@ -1,21 +1,21 @@
 package io.ashlar.cli.commands;
 
+import io.ashlar.api.ProjectSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.ByteSize;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
-import io.ashlar.cli.client.ApiClient;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
-import io.ashlar.cli.common.Confirmation;
-import io.ashlar.api.ProjectSchemas;
-import io.ashlar.cli.client.Views;
-import io.ashlar.common.ByteSize;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import tools.jackson.databind.node.MissingNode;
-import io.ashlar.cli.text.Table;
 
 /** {@code ashlar project}. */
 @Command(

@@ -1,13 +1,13 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.Role;
 import java.util.List;
 
 /** Commands about API tokens and the keys of nodes. */

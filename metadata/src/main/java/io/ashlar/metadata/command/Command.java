@@ -1,8 +1,5 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.Check;
@@ -30,9 +27,12 @@ import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.metadata.state.SnapshotSchedule;

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.state.ControlState;
 
 /**
  * The rules of format version 2 that hold for every command. They compare the state before and

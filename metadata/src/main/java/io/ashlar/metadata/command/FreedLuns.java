@@ -1,15 +1,15 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostGroup;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.HostGroup;
-import java.util.BitSet;
-import java.util.TreeMap;
-import io.ashlar.metadata.state.ControlState;
 import java.util.ArrayList;
-import java.util.SortedMap;
+import java.util.BitSet;
 import java.util.List;
-import io.ashlar.metadata.state.Limits;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Tracks the LUNs that hosts have lost. A host may keep a stale device for such a LUN, through

@@ -1,23 +1,23 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import java.util.SortedSet;
-import java.util.Collections;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.metadata.state.HostGroup;
-import io.ashlar.metadata.command.ControlStateMachine.Result;
-import io.ashlar.metadata.state.MappingBook;
-import java.util.function.BiConsumer;
-import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.VolumeRecord;
-import java.util.TreeMap;
-import io.ashlar.metadata.state.VolumeTraits;
-import io.ashlar.metadata.state.ControlState;
-import java.util.SortedMap;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.HostGroup;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTraits;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The modes of mappings, the fencing of hosts, and changes that must not unmap anything. */
 final class MappingRules {

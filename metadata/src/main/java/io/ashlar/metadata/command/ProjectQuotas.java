@@ -1,15 +1,15 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.ProjectUsage;
-import io.ashlar.metadata.command.Outcome.Reason;
-import java.util.function.ToLongFunction;
-import io.ashlar.metadata.state.ProjectAmounts;
-import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.state.ProjectUsage;
+import io.ashlar.metadata.state.Projects;
+import java.util.SortedMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses any command that raises a project's usage above a quota. A project that is above a

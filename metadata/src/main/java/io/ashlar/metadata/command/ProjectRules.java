@@ -1,21 +1,21 @@
 package io.ashlar.metadata.command;
 
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import io.ashlar.metadata.state.Names;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.ProjectAmounts;
-import java.util.TreeMap;
-import io.ashlar.metadata.state.VolumeTraits;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTraits;
 import java.util.Optional;
 import java.util.SortedMap;
-import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.Limits;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Commands about projects and their hosts. */
 final class ProjectRules {

@@ -2,12 +2,12 @@ package io.ashlar.metadata.command;
 
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.ProjectView;
-import java.util.TreeMap;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * Applies any command on behalf of a project (ADR 36), in two passes. The first runs on the

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
@@ -8,6 +7,7 @@ import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.SnapshotRecord;

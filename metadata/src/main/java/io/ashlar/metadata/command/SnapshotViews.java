@@ -1,21 +1,21 @@
 package io.ashlar.metadata.command;
 
-import java.util.Map;
-import java.util.Objects;
-import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.common.LayerSpan;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.VolumeRecord;
-import java.util.TreeMap;
-import java.util.Set;
-import io.ashlar.common.LayerSpan;
-import io.ashlar.metadata.state.ProjectView;
-import org.jspecify.annotations.Nullable;
-import java.util.SortedMap;
-import java.util.HashSet;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Snapshots that are mapped to hosts. Each has a view: a clone named {@code VOLUME@SNAPSHOT} that

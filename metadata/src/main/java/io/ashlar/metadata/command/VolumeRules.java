@@ -1,6 +1,5 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
@@ -14,6 +13,7 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.state;
 
-import java.util.SortedSet;
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.List;
 import io.ashlar.common.VolumeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 
 /**
  * What format version 2 adds to hosts and their mappings. Immutable.

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.state;
 
-import java.util.TreeMap;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * What a project uses of its quotas.

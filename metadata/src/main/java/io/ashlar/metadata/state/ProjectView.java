@@ -1,14 +1,14 @@
 package io.ashlar.metadata.state;
 
-import java.util.SortedSet;
+import io.ashlar.common.VolumeId;
 import java.util.Collections;
-import java.util.TreeSet;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import io.ashlar.common.VolumeId;
 
 /**
  * The control state as one project sees it (ADR 36): its own objects under their local names, and

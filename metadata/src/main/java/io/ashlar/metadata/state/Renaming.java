@@ -1,11 +1,11 @@
 package io.ashlar.metadata.state;
 
-import java.util.List;
-import java.util.function.UnaryOperator;
-import java.util.TreeMap;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /** Renames all volumes, host groups and schedules of a state, and every reference to them. */
 final class Renaming {

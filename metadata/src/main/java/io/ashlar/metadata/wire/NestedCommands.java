@@ -1,12 +1,12 @@
 package io.ashlar.metadata.wire;
 
+import com.google.protobuf.ByteString;
 import io.ashlar.common.WireFormatException;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.wire.frozen.CommandCodec;
-import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 
 /** A command of any format version within a protobuf message. */
 final class NestedCommands {

@@ -1,20 +1,20 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.common.ProcessId;
 import io.ashlar.common.NodeId;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.command.Command;
-import io.ashlar.metadata.state.MappingMode;
-import java.util.TreeSet;
-import java.util.Collections;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.wire.proto.Proto;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.List;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.wire.proto.Proto;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The messages of {@code control.proto} about the modes of mappings, fenced hosts and freed LUNs.

@@ -1,11 +1,11 @@
 package io.ashlar.metadata.wire;
 
 import io.ashlar.common.WireFormatException;
-import io.ashlar.metadata.wire.proto.Proto;
 import io.ashlar.metadata.state.ProjectAmounts;
-import java.util.TreeMap;
 import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.wire.proto.Proto;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The messages of {@code control.proto} about projects. */
 final class ProtoProjectCodec {

@@ -1,9 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.ProjectAmounts;
-import io.ashlar.common.VolumeId;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +15,9 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.metadata.state.StateBackup;
 import io.ashlar.metadata.wire.frozen.CommandCodec;

@@ -1,9 +1,5 @@
 package io.ashlar.metadata.wire;
 
-import io.ashlar.common.ProcessId;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.ProjectAmounts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.Build;
@@ -12,6 +8,7 @@ import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
@@ -35,9 +32,12 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Role;

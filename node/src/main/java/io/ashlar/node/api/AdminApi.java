@@ -1,8 +1,5 @@
 package io.ashlar.node.api;
 
-import io.ashlar.node.api.hosts.Mapper;
-import java.util.function.Supplier;
-import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.common.RandomSource;
 import io.ashlar.metadata.MetadataClient;
@@ -13,6 +10,7 @@ import io.ashlar.node.api.access.JoinHandlers;
 import io.ashlar.node.api.access.JoinTokenHandlers;
 import io.ashlar.node.api.access.JoinTokens;
 import io.ashlar.node.api.access.KeyHandlers;
+import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.node.api.access.TokenHandlers;
 import io.ashlar.node.api.cluster.ClusterHandlers;
 import io.ashlar.node.api.cluster.DeviceHandlers;
@@ -27,6 +25,7 @@ import io.ashlar.node.api.cluster.UpgradeHandlers;
 import io.ashlar.node.api.hosts.HostGroupHandlers;
 import io.ashlar.node.api.hosts.HostHandlers;
 import io.ashlar.node.api.hosts.HostSecretHandlers;
+import io.ashlar.node.api.hosts.Mapper;
 import io.ashlar.node.api.hosts.PathHandlers;
 import io.ashlar.node.api.hosts.Unmapping;
 import io.ashlar.node.api.local.LocalNode;
@@ -56,6 +55,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,8 +1,8 @@
 package io.ashlar.node.api;
 
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.Role;
 
 /**

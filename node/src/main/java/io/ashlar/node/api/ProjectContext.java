@@ -1,13 +1,13 @@
 package io.ashlar.node.api;
 
-import io.ashlar.security.Secrets;
-import io.ashlar.metadata.state.Names;
-import org.jspecify.annotations.Nullable;
-import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.Projects;
-import java.util.function.Supplier;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.security.Secrets;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The project of the request that the current thread handles (ADR 36). While it is set, {@link

@@ -1,8 +1,8 @@
 package io.ashlar.node.health;
 
+import io.ashlar.api.ProjectSchemas;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import io.ashlar.api.ProjectSchemas;
 
 /** The quotas and usage of projects, in Prometheus' text format. */
 public final class ProjectMetrics {

@@ -1,6 +1,5 @@
 package io.ashlar.node.api;
 
-import io.ashlar.api.ProjectSchemas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.AccessSchemas;
@@ -8,6 +7,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
+import io.ashlar.api.ProjectSchemas;
 import io.ashlar.api.RecoverySchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.StatisticsSchemas;

@@ -1,25 +1,26 @@
 package io.ashlar.node.api;
 
-import java.util.Map;
-import io.ashlar.volume.ingress.Visibility;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.metadata.state.MappingBook;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
-import io.ashlar.volume.VolumeInfo;
-import java.util.SortedMap;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.node.Fixtures;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.JsonNode;
-import org.junit.jupiter.params.ParameterizedTest;
+import io.ashlar.volume.VolumeInfo;
+import io.ashlar.volume.ingress.Visibility;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.stream.Stream;
-import io.ashlar.common.VolumeId;
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Exclusive, read-only and snapshot mappings, fences and LUN choice, through the API and the state

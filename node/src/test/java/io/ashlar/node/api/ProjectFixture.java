@@ -1,8 +1,9 @@
 package io.ashlar.node.api;
 
-import tools.jackson.databind.JsonNode;
-import java.net.http.HttpResponse;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import tools.jackson.databind.JsonNode;
 
 /** A secure node with helpers for projects. JSON is written with single quotes. */
 abstract class ProjectFixture extends SecureApiFixture {

@@ -1,30 +1,31 @@
 package io.ashlar.node.api;
 
-import io.ashlar.metadata.state.Administration;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import io.ashlar.simulation.check.Operation;
-import tools.jackson.databind.JsonNode;
-import io.ashlar.metadata.state.ControlState;
-import org.junit.jupiter.api.TestFactory;
-import java.util.Locale;
-import org.junit.jupiter.api.DynamicTest;
-import io.ashlar.metadata.state.ProjectView;
-import java.util.List;
-import io.ashlar.metadata.state.JobBoard;
-import java.util.stream.Stream;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.common.NodeId;
-import io.ashlar.volume.IoSample;
-import io.ashlar.common.Nonces;
-import java.util.ArrayList;
-import io.ashlar.common.NvmeKey;
-import io.ashlar.volume.HostProtocol;
-import java.net.http.HttpResponse;
-import io.ashlar.api.HealthSchemas;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.api.HealthSchemas;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Nonces;
+import io.ashlar.common.NvmeKey;
+import io.ashlar.metadata.state.Administration;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobBoard;
+import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.simulation.check.Operation;
 import io.ashlar.volume.AssociationId;
+import io.ashlar.volume.HostProtocol;
+import io.ashlar.volume.IoSample;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs every operation of the contract with a project's token, in two clusters that differ only in

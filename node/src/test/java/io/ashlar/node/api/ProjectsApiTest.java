@@ -1,19 +1,20 @@
 package io.ashlar.node.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
-import java.util.List;
 import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import io.ashlar.common.VolumeId;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
-import io.ashlar.metadata.state.SnapshotSchedule;
-import java.util.Map;
-import io.ashlar.metadata.command.Command;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Quotas, names and membership of projects. {@link ProjectIsolationTest} covers what tokens see.

@@ -1,6 +1,5 @@
 package io.ashlar.node.api;
 
-import io.ashlar.simulation.check.Operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
+import io.ashlar.simulation.check.Operation;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;

@@ -1,8 +1,8 @@
 package io.ashlar.volume.ingress;
 
+import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.wire.Action;
-import io.ashlar.common.reservation.ReservationChange;
 
 /**
  * What a read-only mapping forbids: changing data, and restricting or evicting other hosts.

@@ -1,22 +1,22 @@
 package io.ashlar.volume.ingress;
 
-import org.jspecify.annotations.Nullable;
-import io.ashlar.volume.IoRequest;
-import io.ashlar.metadata.state.Projects;
-import io.ashlar.volume.IoError;
-import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.volume.IoError;
+import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.VolumeInfo;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Determines which volumes a host may access. */
 public final class Visibility {

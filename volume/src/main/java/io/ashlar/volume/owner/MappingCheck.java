@@ -1,10 +1,10 @@
 package io.ashlar.volume.owner;
 
-import io.ashlar.volume.ingress.ReadOnlyRules;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.volume.ingress.ReadOnlyRules;
 import io.ashlar.volume.ingress.Visibility;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import java.util.HashSet;

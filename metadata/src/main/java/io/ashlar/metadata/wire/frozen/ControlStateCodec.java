@@ -1,7 +1,5 @@
 package io.ashlar.metadata.wire.frozen;
 
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
@@ -21,10 +19,12 @@ import io.ashlar.metadata.state.ImportBook;
 import io.ashlar.metadata.state.JobBoard;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.QosSettings;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.SnapshotSchedule;

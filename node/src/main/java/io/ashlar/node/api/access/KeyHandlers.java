@@ -1,6 +1,5 @@
 package io.ashlar.node.api.access;
 
-import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.NodeId;
@@ -24,6 +23,7 @@ import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.Caller;
 import io.ashlar.node.api.ChangeRequest;
 import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.cluster.ClusterHandlers;
 import io.ashlar.node.api.local.LocalKeys;

@@ -1,20 +1,20 @@
 package io.ashlar.node.api.access;
 
-import io.ashlar.node.api.ApiException;
-import io.ashlar.metadata.command.Command;
-import java.util.List;
-import java.util.Objects;
-import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.api.ProjectSchemas;
+import io.ashlar.common.InitiatorName;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
-import java.util.SortedMap;
+import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.state.ProjectUsage;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.Routes;
-import io.ashlar.node.api.ControlAccess;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
-import io.ashlar.common.InitiatorName;
-import io.ashlar.node.api.ApiResponse;
-import io.ashlar.metadata.state.ProjectUsage;
 
 /** Requests about projects. A project's token sees only its own. */
 public final class ProjectHandlers {

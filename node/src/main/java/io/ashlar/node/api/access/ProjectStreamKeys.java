@@ -1,10 +1,10 @@
 package io.ashlar.node.api.access;
 
-import java.security.MessageDigest;
-import io.ashlar.security.Secrets;
-import java.util.HexFormat;
-import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.Secret;
+import io.ashlar.common.crypt.ClusterKeys;
+import io.ashlar.security.Secrets;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 
 /**
  * Stream keys that show which project they were made for, so that a project's token decrypts only

@@ -1,10 +1,10 @@
 package io.ashlar.node.api.access;
 
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.AccessSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.Role;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;

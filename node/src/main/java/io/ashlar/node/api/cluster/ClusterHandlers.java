@@ -1,6 +1,5 @@
 package io.ashlar.node.api.cluster;
 
-import io.ashlar.nvme.NvmeTargetConfig;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.ClusterSchemas.Health;
 import io.ashlar.api.NodeSchemas;
@@ -21,6 +20,7 @@ import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.api.monitoring.ScrubHandlers;
 import io.ashlar.node.health.ClusterSurvey;
 import io.ashlar.node.health.HealthChecks;
+import io.ashlar.nvme.NvmeTargetConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

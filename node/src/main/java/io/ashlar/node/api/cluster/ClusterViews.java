@@ -1,8 +1,5 @@
 package io.ashlar.node.api.cluster;
 
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.state.Mapping;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.ClusterSchemas.Health;
 import io.ashlar.api.HostSchemas;
@@ -17,6 +14,9 @@ import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.HostGroup;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.metadata.state.PgConfig;

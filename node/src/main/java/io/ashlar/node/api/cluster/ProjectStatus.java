@@ -1,12 +1,12 @@
 package io.ashlar.node.api.cluster;
 
-import io.ashlar.node.api.ProjectContext;
-import java.util.List;
 import io.ashlar.api.ClusterSchemas;
-import java.util.Objects;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.access.ProjectHandlers;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * The cluster's status for a project's token. The project's view of the control state has no

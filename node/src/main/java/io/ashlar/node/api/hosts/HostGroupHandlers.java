@@ -1,16 +1,16 @@
 package io.ashlar.node.api.hosts;
 
-import io.ashlar.node.api.ProjectContext;
-import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostGroup;
+import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.util.List;

@@ -1,21 +1,21 @@
 package io.ashlar.node.api.hosts;
 
-import java.util.Objects;
-import io.ashlar.node.api.snapshots.SnapshotHandlers;
-import io.ashlar.metadata.state.MappingBook;
-import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.node.api.ApiException;
-import io.ashlar.metadata.state.MappingTarget;
-import io.ashlar.metadata.state.MappingMode;
-import io.ashlar.metadata.command.Command;
-import java.util.List;
-import io.ashlar.metadata.state.Mapping;
-import io.ashlar.node.api.cluster.ClusterViews;
-import io.ashlar.metadata.state.ControlState;
-import io.ashlar.node.api.volumes.VolumeHandlers;
-import io.ashlar.node.api.ControlAccess;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.cluster.ClusterViews;
+import io.ashlar.node.api.snapshots.SnapshotHandlers;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import java.util.List;
+import java.util.Objects;
 
 /** Maps volumes and snapshots to hosts, host groups and every host. Blocks the calling thread. */
 public final class Mapper {

@@ -1,6 +1,5 @@
 package io.ashlar.node.api.hosts;
 
-import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.HostSchemas.HostPath;
 import io.ashlar.api.HostSchemas.HostPaths;
 import io.ashlar.common.NodeId;
@@ -9,6 +8,7 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.volume.AssociationId;

@@ -1,6 +1,5 @@
 package io.ashlar.node.api.monitoring;
 
-import io.ashlar.node.api.ProjectContext;
 import io.ashlar.api.StatisticsSchemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.VolumeId;
@@ -12,6 +11,7 @@ import io.ashlar.node.api.ApiRequest;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.ProjectContext;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.api.volumes.VolumeHandlers;

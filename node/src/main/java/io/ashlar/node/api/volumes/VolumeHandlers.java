@@ -1,6 +1,5 @@
 package io.ashlar.node.api.volumes;
 
-import io.ashlar.metadata.state.Projects;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.NodeId;
@@ -14,6 +13,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiRequest;
