@@ -18,13 +18,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #define BLOCK 4096
+#define HUGE_PAGE (2 << 20)
 #define BATCH_MAX (4 << 20)
 #define BACKUPS_MAX 4
 
-static _Alignas(BLOCK) uint8_t batch[BATCH_MAX];
+static _Alignas(HUGE_PAGE) uint8_t batch[BATCH_MAX];
 static uint8_t acknowledgements[BATCH_MAX / BLOCK];
 static int ring;
 static off_t ring_bytes, ring_position;
@@ -130,6 +132,8 @@ int main(int count, char **arguments) {
     if (bind(listener, (struct sockaddr *) &own, sizeof own) != 0 || listen(listener, 1) != 0) {
         err(1, "listen at %s", arguments[3]);
     }
+    /* The kernel splits a direct write from scattered small pages into many requests. */
+    madvise(batch, BATCH_MAX, MADV_HUGEPAGE);
     puts("ready");
     fflush(stdout);
     while (1) {

@@ -62,6 +62,11 @@ public interface ChunkDevice extends AutoCloseable {
         return QueueActivity.NONE;
     }
 
+    /** Returns the number of keys written to the index since the device was opened. */
+    default long indexKeys() {
+        return 0;
+    }
+
     /** Returns the write queue's statistics. */
     default QueueActivity writes() {
         return QueueActivity.NONE;

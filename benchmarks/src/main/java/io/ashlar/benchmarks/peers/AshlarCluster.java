@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -134,12 +135,7 @@ final class AshlarCluster {
         return new Store() {
             @Override
             public String version() {
-                if (!Files.exists(build.resolve(".git"))) {
-                    return "the build in " + build.getFileName();
-                }
-                var describe =
-                        List.of("git", "-C", build.toString(), "describe", "--always", "--dirty");
-                return "commit " + place.run(REQUEST_LIMIT, describe).strip();
+                return SourceTree.version(place, build);
             }
 
             @Override
@@ -301,6 +297,13 @@ final class AshlarCluster {
         } catch (IOException e) {
             throw new BenchmarkException("node " + node + " does not run: " + e.getMessage());
         }
+    }
+
+    /** The metrics of all nodes, one after another. */
+    String metrics() {
+        return IntStream.rangeClosed(1, NODES)
+                .mapToObj(node -> send(node, "GET", "/metrics", Map.of()))
+                .collect(Collectors.joining("\n"));
     }
 
     /** The cumulative heap allocation of all nodes. */

@@ -6,8 +6,11 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Comparison {
     private static final Duration CALM = Duration.ofSeconds(10);
+
+    /** A shorter pass of the warm-up would be too noisy to compare. */
+    private static final int PASS_SECONDS_MIN = 6;
+
+    private static final int COUNTED_SECONDS = 1;
 
     /**
      * A running store.
@@ -27,19 +35,64 @@ final class Comparison {
     private final Workplace place;
     private final Initiator initiator;
     private final Figures figures;
+    private final SystemCalls systemCalls;
+    private final Map<Contestant, String> warmUps = new EnumMap<>(Contestant.class);
 
     Comparison(Workplace place, Initiator initiator, Figures figures) {
         this.place = place;
         this.initiator = initiator;
         this.figures = figures;
+        this.systemCalls = new SystemCalls(place);
     }
 
-    /** Runs each of a subject's loads for an equal share of the time, without recording it. */
-    void warmUp(Subject subject, List<Row> rows, int seconds) {
-        List<Row> loads = rows.stream().filter(subject.contestant::runs).toList();
-        for (Row row : seconds == 0 ? List.<Row>of() : loads) {
-            once(subject, row, Math.max(1, seconds / loads.size()));
+    /**
+     * Runs passes over the loads, without recording them, until the rate is steady or the time is
+     * over.
+     *
+     * @param subjects volumes of the same processes, whose JIT compilers must see all their loads
+     */
+    void warmUp(List<Subject> subjects, List<Row> rows, int secondsMax) {
+        record Step(Subject subject, Row row) {}
+        List<Step> steps =
+                subjects.stream()
+                        .flatMap(subject ->
+                                rows.stream()
+                                        .filter(subject.contestant::runs)
+                                        .filter(row -> row != Row.REREAD_256K_8)
+                                        .map(row -> new Step(subject, row)))
+                        .toList();
+        if (steps.isEmpty() || secondsMax == 0) {
+            return;
         }
+        Store store = subjects.getFirst().store;
+        int seconds = Math.ceilDiv(Math.min(PASS_SECONDS_MIN, secondsMax), steps.size());
+        WarmUp warmUp = new WarmUp();
+        long begun = System.nanoTime();
+        boolean isSteady;
+        double compilerShare;
+        long elapsed;
+        int passes = 0;
+        do {
+            ThreadTimes before = ThreadTimes.of(store.processes());
+            List<Double> rates = new ArrayList<>();
+            steps.forEach(step -> rates.add(once(step.subject, step.row, seconds).perSecond()));
+            compilerShare = ThreadTimes.of(store.processes()).since(before).compilerShare();
+            isSteady = warmUp.isSteadyAfter(rates, compilerShare);
+            elapsed = Duration.ofNanos(System.nanoTime() - begun).toSeconds();
+            passes++;
+        } while (!isSteady && elapsed + elapsed / passes <= secondsMax);
+        String outcome =
+                "%s after %s s of warm-up%s"
+                        .formatted(
+                                isSteady ? "steady" : "not yet steady",
+                                elapsed,
+                                compilerShare == 0
+                                        ? ""
+                                        : ", JIT at "
+                                                + Math.round(100 * compilerShare)
+                                                + " % of the CPU time");
+        subjects.forEach(subject -> warmUps.put(subject.contestant, ", " + outcome));
+        say(subjects.getFirst(), "warm-up", outcome);
     }
 
     void measure(List<Subject> subjects, Row row, int rounds, int seconds) {
@@ -75,7 +128,37 @@ final class Comparison {
                             median.cpuMicros(),
                             median.load().cpuSeconds() * 1e6 / median.load().operations(),
                             median.otherCpuSeconds() * 1e6 / median.load().operations()));
+            if (row.isSteadyLoad() && row.load().isWrite() && one.subject.contestant.isCounted()) {
+                figures.putCounts(one.subject.contestant, row, count(one.subject, row));
+            }
         }
+    }
+
+    /** Counts in a round of its own, so that counting does not slow the timed ones. */
+    private Counts count(Subject subject, Row row) {
+        Lun lun = subject.store.lun();
+        List<Long> processes = subject.store.processes();
+        Map<Counts.Event, Double> before = totals(subject);
+        ThreadTimes threads = ThreadTimes.of(processes);
+        Initiator.Report load;
+        try {
+            load =
+                    initiator.runUnder(
+                            systemCalls.prefix(processes), lun, row.load(), COUNTED_SECONDS);
+        } catch (BenchmarkException e) {
+            // For example, perf gives up if a thread ends while it attaches.
+            say(subject, row.text(), "not counted: " + e.getMessage());
+            return new Counts(new TreeMap<>());
+        }
+        double switches = (double) ThreadTimes.of(processes).since(threads).switches();
+        Map<Counts.Event, Double> after = new TreeMap<>(totals(subject));
+        after.put(Counts.Event.CONTEXT_SWITCHES, switches);
+        systemCalls.take().ifPresent(calls -> after.put(Counts.Event.SYSTEM_CALLS, calls));
+        return Counts.between(before, after, load.operations());
+    }
+
+    private static Map<Counts.Event, Double> totals(Subject subject) {
+        return subject.cluster == null ? Map.of() : Counts.totals(subject.cluster.metrics());
     }
 
     private Measurement once(Subject subject, Row row, int seconds) {
@@ -96,7 +179,7 @@ final class Comparison {
         var copied =
                 new Initiator.Report(
                         rebuild.bytes() >> 20, rebuild.bytes(), seconds, 0, 0, 0, 0, 0, 0);
-        var measured = new Measurement(copied, seconds, 0, 0, -1, -1, 0);
+        var measured = new Measurement(copied, seconds, 0, 0, -1, -1, 0, ThreadTimes.Use.NONE);
         figures.put(subject.contestant, version(subject), Row.REBUILD, measured);
         say(
                 subject,
@@ -121,11 +204,12 @@ final class Comparison {
         say(subject, what, String.format(Locale.ROOT, "%.3f of a processor", measured.cores()));
     }
 
-    private static String version(Subject subject) {
+    private String version(Subject subject) {
         return subject.store.version()
                 + ", "
                 + DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.ROOT)
-                        .format(LocalDateTime.now());
+                        .format(LocalDateTime.now())
+                + warmUps.getOrDefault(subject.contestant, "");
     }
 
     private static void say(Subject subject, String what, String measured) {

@@ -57,6 +57,11 @@ enum Contestant {
         return this != FLOOR && this != CEPH && this != TGT;
     }
 
+    /** Whether its work per write is counted. */
+    boolean isCounted() {
+        return this != REPLICATED && this != ENCRYPTED && this != TGT;
+    }
+
     /** Whether a row is measured for it. */
     boolean runs(Row row) {
         return switch (this) {

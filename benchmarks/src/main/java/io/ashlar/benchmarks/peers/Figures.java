@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -28,8 +30,12 @@ final class Figures {
      *
      * @param version its version, and the time of the measurement
      * @param rows by id
+     * @param counts by the row's id
      */
-    record Of(String version, SortedMap<String, Measurement> rows) {}
+    record Of(
+            String version,
+            SortedMap<String, Measurement> rows,
+            SortedMap<String, Counts> counts) {}
 
     /**
      * @param keep whether to keep the file's earlier results
@@ -56,7 +62,31 @@ final class Figures {
         Of former = stores.get(store.id());
         var rows = new TreeMap<String, Measurement>(former == null ? Map.of() : former.rows());
         rows.put(row, measurement);
-        stores.put(store.id(), new Of(version, rows));
+        // Earlier rows of an uncommitted build must not pass for those of a later commit.
+        boolean isTainted = former != null && !SourceTree.isPublishable(former.version());
+        stores.put(
+                store.id(),
+                new Of(
+                        isTainted ? former.version() : version,
+                        rows,
+                        former == null ? new TreeMap<>() : former.counts()));
+        save();
+    }
+
+    /** Records the counts of a row that was measured. */
+    void putCounts(Contestant store, Row row, Counts counts) {
+        Objects.requireNonNull(stores.get(store.id())).counts().put(row.id(), counts);
+        save();
+    }
+
+    /**
+     * @throws BenchmarkException if any result is from a build that is not committed
+     */
+    void checkPublishable() {
+        stores.values().forEach(of -> SourceTree.checkPublishable(of.version()));
+    }
+
+    private void save() {
         try {
             Files.writeString(file, JsonMapper.shared().writeValueAsString(stores));
         } catch (IOException e) {
@@ -71,7 +101,7 @@ final class Figures {
 
     @Override
     public String toString() {
-        return loads() + "\n" + ratios() + others() + "\n" + versions();
+        return loads() + "\n" + ratios() + counts() + others() + "\n" + versions();
     }
 
     /**
@@ -79,6 +109,7 @@ final class Figures {
      * with the tables.
      */
     void publish(Path document) {
+        checkPublishable();
         try {
             String text = Files.readString(document);
             int from = text.indexOf(BEGIN) + BEGIN.length();
@@ -198,6 +229,37 @@ final class Figures {
                                     measured.cpuMicros() / reference.cpuMicros()),
                             goal(cpuGoal)));
         }
+    }
+
+    /** The busiest thread of each load, and the work per write. */
+    private String counts() {
+        List<String> head = new ArrayList<>(List.of("load, in flight", "store"));
+        Arrays.stream(Counts.Event.values()).forEach(event -> head.add(event.text()));
+        head.addAll(List.of("busiest thread, CPU us", "its name"));
+        List<List<String>> lines = new ArrayList<>(List.of(head));
+        for (Row row : Row.values()) {
+            for (Contestant store : Contestant.values()) {
+                Measurement measured = get(store, row);
+                if (row.isSteadyLoad()
+                        && store.isCounted()
+                        && measured != null
+                        && measured.busiest().cpuSeconds() > 0) {
+                    lines.add(countsLine(row, store, measured));
+                }
+            }
+        }
+        return lines.size() > 1 ? table(lines) + "\n" : "";
+    }
+
+    private List<String> countsLine(Row row, Contestant store, Measurement measured) {
+        Counts counts = Objects.requireNonNull(stores.get(store.id())).counts().get(row.id());
+        List<String> line = new ArrayList<>(List.of(row.text(), store.text()));
+        for (Counts.Event event : Counts.Event.values()) {
+            Double count = counts == null ? null : counts.perRequest().get(event);
+            line.add(count == null ? "" : count < 1 ? ratio(count) : number(count));
+        }
+        line.addAll(List.of(number(measured.busiestMicros()), measured.busiest().name()));
+        return line;
     }
 
     private String others() {

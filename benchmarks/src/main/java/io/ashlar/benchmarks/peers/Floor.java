@@ -79,7 +79,8 @@ final class Floor implements Store {
                 measured.otherCpuSeconds(),
                 measured.diskBytes(),
                 measured.diskBytesRead(),
-                0);
+                0,
+                ThreadTimes.Use.NONE);
     }
 
     @Override

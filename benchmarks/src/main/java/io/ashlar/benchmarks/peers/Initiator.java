@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -96,19 +97,24 @@ final class Initiator {
     }
 
     private Report own(Lun lun, Load load, int seconds) {
-        String said =
-                place.run(
-                        Duration.ofSeconds(seconds).plus(LIMIT_BESIDE),
-                        List.of(
-                                generator(lun),
-                                lun.address(),
-                                Integer.toString(lun.port()),
-                                lun.target(),
-                                Integer.toString(lun.number()),
-                                load.pattern(),
-                                Integer.toString(load.bytes()),
-                                Integer.toString(load.depth()),
-                                Integer.toString(seconds)));
+        return runUnder(List.of(), lun, load, seconds);
+    }
+
+    /** Runs our own generator as the argument of another program, which must print nothing. */
+    Report runUnder(List<String> prefix, Lun lun, Load load, int seconds) {
+        List<String> command = new ArrayList<>(prefix);
+        command.addAll(
+                List.of(
+                        generator(lun),
+                        lun.address(),
+                        Integer.toString(lun.port()),
+                        lun.target(),
+                        Integer.toString(lun.number()),
+                        load.pattern(),
+                        Integer.toString(load.bytes()),
+                        Integer.toString(load.depth()),
+                        Integer.toString(seconds)));
+        String said = place.run(Duration.ofSeconds(seconds).plus(LIMIT_BESIDE), command);
         return JsonMapper.shared().readValue(said, Report.class);
     }
 

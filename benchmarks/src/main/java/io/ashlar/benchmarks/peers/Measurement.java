@@ -11,6 +11,7 @@ package io.ashlar.benchmarks.peers;
  * @param diskBytes written to the disk by any process; negative if unknown
  * @param diskBytesRead read from it, likewise
  * @param memoryBytes resident at the end
+ * @param busiest the thread that used the most CPU time
  */
 record Measurement(
         Initiator.Report load,
@@ -19,7 +20,8 @@ record Measurement(
         double otherCpuSeconds,
         long diskBytes,
         long diskBytesRead,
-        long memoryBytes) {
+        long memoryBytes,
+        ThreadTimes.Use busiest) {
 
     double perSecond() {
         return load.operations() / load.seconds();
@@ -27,6 +29,11 @@ record Measurement(
 
     double cpuMicros() {
         return cpuSeconds * 1e6 / load.operations();
+    }
+
+    /** The busiest thread's CPU time per operation, which bounds the rate on any machine. */
+    double busiestMicros() {
+        return busiest.cpuSeconds() * 1e6 / load.operations();
     }
 
     /** Processors that the store keeps busy. */

@@ -34,6 +34,7 @@ final class Meter {
         sync(); // excludes earlier writes
         long diskBytes = diskBytes(SECTORS_WRITTEN);
         long diskBytesRead = diskBytes(SECTORS_READ);
+        ThreadTimes threads = ThreadTimes.of(store.processes());
         double cpu = storeCpu();
         double machineCpu = machineCpu();
         long begun = System.nanoTime();
@@ -41,11 +42,19 @@ final class Meter {
         double seconds = (System.nanoTime() - begun) / 1e9;
         double cpuSeconds = storeCpu() - cpu;
         double others = machineCpu() - machineCpu - cpuSeconds - report.cpuSeconds();
+        ThreadTimes.Use busiest = ThreadTimes.of(store.processes()).since(threads).busiest();
         sync();
         long written = diskBytes < 0 ? -1 : diskBytes(SECTORS_WRITTEN) - diskBytes;
         long read = diskBytesRead < 0 ? -1 : diskBytes(SECTORS_READ) - diskBytesRead;
         return new Measurement(
-                report, seconds, cpuSeconds, Math.max(0, others), written, read, memoryBytes());
+                report,
+                seconds,
+                cpuSeconds,
+                Math.max(0, others),
+                written,
+                read,
+                memoryBytes(),
+                busiest);
     }
 
     /** Measures an idle store. */

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +29,7 @@ final class PeersBenchmark implements Runnable {
     private static final String DEMO = "demo";
     private static final int FIRST_SECONDS = 12;
     private static final int WHOLE_PASS_SECONDS = 120;
-    private static final int SHORT_WARM_UP_SECONDS = 12;
+    private static final int SHORT_WARM_UP_SECONDS = 24;
 
     @Option(
             names = "--stores",
@@ -77,9 +79,9 @@ final class PeersBenchmark implements Runnable {
             names = "--warm-up",
             paramLabel = "N",
             description =
-                    "Seconds of load on each cluster of Ashlar before it is measured; default:"
-                            + " ${DEFAULT-VALUE}. Other stores get 12 at most.")
-    private int warmUp = 60;
+                    "Each cluster of Ashlar is loaded until its rate is steady, but for at most N"
+                            + " seconds; default: ${DEFAULT-VALUE}. Other stores get 24 at most.")
+    private int warmUp = 180;
 
     @Option(
             names = "--size",
@@ -98,7 +100,9 @@ final class PeersBenchmark implements Runnable {
             description = "Keep earlier results for the rows that this run does not measure.")
     private boolean add;
 
-    @Option(names = "--publish", description = "Put the tables into docs/figures.md, too.")
+    @Option(
+            names = "--publish",
+            description = "Put the tables into docs/figures.md, too. The build must be committed.")
     private boolean publish;
 
     @Option(
@@ -136,6 +140,9 @@ final class PeersBenchmark implements Runnable {
                         home.resolve("benchmarks/target")
                                 .resolve(fio ? "peers-fio.json" : "peers.json"),
                         add);
+        if (publish) {
+            checkPublishable(figures);
+        }
         // The daemons of Ceph would disturb the others, so the peers run by themselves.
         List<Contestant> peers =
                 contestants.stream()
@@ -159,6 +166,16 @@ final class PeersBenchmark implements Runnable {
         }
     }
 
+    /** Fails before the run instead of after it. */
+    private void checkPublishable(Figures earlier) {
+        earlier.checkPublishable();
+        try (Workplace place = new Workplace(home)) {
+            Stream.of(home, build, baseline)
+                    .filter(Objects::nonNull)
+                    .forEach(tree -> SourceTree.checkPublishable(SourceTree.version(place, tree)));
+        }
+    }
+
     private void peer(Workplace place, Contestant peer, List<Row> wanted, Figures figures) {
         Initiator initiator = new Initiator(place, fio);
         Comparison comparison = new Comparison(place, initiator, figures);
@@ -169,7 +186,7 @@ final class PeersBenchmark implements Runnable {
         Subject subject = new Subject(peer, store, null);
         List<Row> loads = wanted.stream().filter(Row::isSteadyLoad).toList();
         initiator.fill(store.lun());
-        comparison.warmUp(subject, loads, Math.min(warmUp, SHORT_WARM_UP_SECONDS));
+        comparison.warmUp(List.of(subject), loads, Math.min(warmUp, SHORT_WARM_UP_SECONDS));
         loads.forEach(row -> comparison.measure(List.of(subject), row, rounds, seconds));
         if (wanted.contains(Row.IDLE)) {
             comparison.idle(subject, 0);
@@ -261,9 +278,7 @@ final class PeersBenchmark implements Runnable {
             }
             subjects.add(new Subject(contestant, store, cluster));
         }
-        // They share most code, so the JIT must see all their workloads.
-        subjects.forEach(subject ->
-                comparison.warmUp(subject, loads, Math.ceilDiv(warmUp, subjects.size())));
+        comparison.warmUp(subjects, loads, warmUp);
         return subjects;
     }
 

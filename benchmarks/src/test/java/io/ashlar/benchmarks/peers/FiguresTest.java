@@ -1,10 +1,13 @@
 package io.ashlar.benchmarks.peers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,10 +63,71 @@ final class FiguresTest {
                 .doesNotContain("old");
     }
 
+    @Test
+    void publishesNoResultOfAnUncommittedBuild() throws IOException {
+        String document = "<!-- bench peers -->\n<!-- end -->\n";
+        Path page = Files.writeString(directory.resolve("figures.md"), document);
+        Path file = directory.resolve("figures.json");
+        new Figures(file, false)
+                .put(Contestant.ASHLAR, "commit 1234abcd-dirty", Row.READ_4K_1, measured(1, 1));
+        var added = new Figures(file, true);
+        added.put(Contestant.ASHLAR, "commit 5678abcd", Row.READ_4K_32, measured(1, 1));
+
+        assertThatThrownBy(() -> added.publish(page)).hasMessageContaining("1234abcd-dirty");
+        assertThat(page).hasContent(document);
+    }
+
+    @Test
+    void showsTheWorkPerWriteAndTheBusiestThread() {
+        String before =
+                """
+                # HELP ashlar_peer_frames_total frames
+                ashlar_peer_frames_total 100.0
+                ashlar_device_queue_submissions_total{device="a",kind="write"} 10.0
+                """;
+        String after =
+                """
+                ashlar_peer_frames_total 4100.0
+                ashlar_peer_frames_total 1000.0
+                ashlar_device_queue_submissions_total{device="a",kind="read"} 7000.0
+                ashlar_device_queue_submissions_total{device="a",kind="write"} 260.0
+                """;
+        var threads =
+                new ThreadTimes(
+                        Map.of(
+                                1L, new ThreadTimes.Use("loop", 0.04, 1),
+                                2L, new ThreadTimes.Use("C2 CompilerThre", 1, 1)));
+        var load = measured(1000, 1).load();
+        Path file = directory.resolve("figures.json");
+        var figures = new Figures(file, false);
+        figures.put(
+                Contestant.ASHLAR,
+                "",
+                Row.WRITE_4K_32,
+                new Measurement(load, 10, 1, 0, 0, 0, 0, threads.busiest()));
+        figures.putCounts(
+                Contestant.ASHLAR,
+                Row.WRITE_4K_32,
+                Counts.between(Counts.totals(before), Counts.totals(after), 1000));
+
+        assertThat(new Figures(file, true).toString().replaceAll(" +", " "))
+                .contains("| Ashlar | | | 5.0 | 0.25 | | | 40 | loop |");
+    }
+
+    @Test
+    void warmsUpUntilTheRateStopsRisingAndTheCompilersRest() {
+        var warmUp = new WarmUp();
+
+        assertThat(warmUp.isSteadyAfter(List.of(100.0, 1000.0), 0)).isFalse();
+        assertThat(warmUp.isSteadyAfter(List.of(150.0, 1000.0), 0)).isFalse();
+        assertThat(warmUp.isSteadyAfter(List.of(150.0, 1000.0), 0.3)).isFalse();
+        assertThat(warmUp.isSteadyAfter(List.of(152.0, 990.0), 0.01)).isTrue();
+    }
+
     /** Ten seconds of writes. */
     private static Measurement measured(long operations, double cpuSeconds) {
         long bytes = operations * 4096;
         var load = new Initiator.Report(operations, bytes, 10, 100, 200, 300, 400, 0, 0.1);
-        return new Measurement(load, 10, cpuSeconds, 0, bytes * 2, 0, 1);
+        return new Measurement(load, 10, cpuSeconds, 0, bytes * 2, 0, 1, ThreadTimes.Use.NONE);
     }
 }

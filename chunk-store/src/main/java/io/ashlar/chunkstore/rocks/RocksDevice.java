@@ -663,6 +663,11 @@ public final class RocksDevice implements ChunkDevice {
     }
 
     @Override
+    public long indexKeys() {
+        return store.keysWritten();
+    }
+
+    @Override
     public QueueActivity writes() {
         return queue.writes();
     }

@@ -167,6 +167,9 @@ public final class Metrics implements AutoCloseable {
                 .baseUnit("bytes")
                 .description("data of hosts' commands in progress, and unsent responses")
                 .register(registry);
+        FunctionCounter.builder("ashlar.peer.frames", transport, TcpTransport::dataFrames)
+                .description("frames sent to other nodes on the data lane")
+                .register(registry);
         Gauge.builder("ashlar.peer.queue", transport::queuedBytes)
                 .baseUnit("bytes")
                 .description("messages that are queued for other nodes")
@@ -217,6 +220,10 @@ public final class Metrics implements AutoCloseable {
         Gauge.builder("ashlar.device.former.layout", device, ChunkDevice::formerBytes)
                 .baseUnit("bytes")
                 .description("estimated data left to migrate from an older layout")
+                .tags(tags)
+                .register(registry);
+        FunctionCounter.builder("ashlar.device.index.keys", device, ChunkDevice::indexKeys)
+                .description("puts and deletions in RocksDB")
                 .tags(tags)
                 .register(registry);
         queue(device, tags.and("kind", "read"), ChunkDevice::reads);

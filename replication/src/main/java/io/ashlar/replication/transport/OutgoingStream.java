@@ -67,6 +67,7 @@ final class OutgoingStream {
         if (now == null || PeerFrame.version(frame) > now.versionMax) {
             return false;
         }
+        lane.frames().increment();
         return switch (now.queue.offer(frame)) {
             case QUEUED -> true;
             case WAKE -> runOnLoop(now.connection::drain);

@@ -339,6 +339,12 @@ public final class TcpTransport implements PeerTransport, AutoCloseable {
         return settings.queues().budgetBytes();
     }
 
+    /** Returns the number of frames sent on the data lane, without keepalives. Thread-safe. */
+    public long dataFrames() {
+        Started parts = started;
+        return parts == null ? 0 : parts.data.stream().mapToLong(lane -> lane.frames().sum()).sum();
+    }
+
     /** Returns the bytes in all send queues. Thread-safe. */
     public long queuedBytes() {
         return settings.queues().bytes();

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +72,7 @@ final class TransportLane {
     /** Read by any thread, changed by the loop. */
     private final Map<NodeId, OutgoingStream> outgoing = new ConcurrentHashMap<>();
 
+    private final LongAdder frames = new LongAdder();
     private final InboundStreams inbound = new InboundStreams();
     private final Set<InboundConnection> inboundConnections = new LinkedHashSet<>();
     private @Nullable Channel listener; // owned by the thread that starts and closes the transport
@@ -101,6 +103,11 @@ final class TransportLane {
 
     Lane lane() {
         return lane;
+    }
+
+    /** Counts the frames that its streams have queued. Thread-safe. */
+    LongAdder frames() {
+        return frames;
     }
 
     /** Only the data lane uses UCX: leases must not depend on it. */

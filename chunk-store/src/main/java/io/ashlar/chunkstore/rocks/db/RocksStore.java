@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -88,6 +89,7 @@ public final class RocksStore implements AutoCloseable {
     private final PacedDeletion deletion;
     private final PacedWriting writing;
     private final BackgroundErrors errors;
+    private final LongAdder keysWritten = new LongAdder();
 
     /** How many of the flushes that lacked space have since been repeated successfully. */
     private long flushesRepeated;
@@ -279,6 +281,7 @@ public final class RocksStore implements AutoCloseable {
     /** Writes a batch without a WAL. */
     public void write(Batch batch) throws RocksDBException {
         db.write(unlogged, batch.rocksBatch());
+        keysWritten.add(batch.rocksBatch().count());
         writing.onWritten(batch.bytes());
     }
 
@@ -286,7 +289,13 @@ public final class RocksStore implements AutoCloseable {
     public void apply(byte[] batch) throws RocksDBException {
         try (WriteBatch again = new WriteBatch(batch)) {
             db.write(unlogged, again);
+            keysWritten.add(again.count());
         }
+    }
+
+    /** Returns the number of puts and deletions since the store was opened. Thread-safe. */
+    public long keysWritten() {
+        return keysWritten.sum();
     }
 
     /** Starts flushing all memtables. */
