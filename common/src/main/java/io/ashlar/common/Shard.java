@@ -19,6 +19,18 @@ public interface Shard extends Executor {
      */
     Cancellable schedule(long delayNanos, Runnable task);
 
+    /**
+     * Runs {@code task} immediately if the caller is on this shard, and otherwise queues it. The
+     * tasks of one caller run in order either way.
+     */
+    default void runOrExecute(Runnable task) {
+        if (isCurrent()) {
+            task.run();
+        } else {
+            execute(task);
+        }
+    }
+
     /** Cancels a scheduled task. */
     interface Cancellable {
         void cancel();

@@ -24,6 +24,7 @@ import io.ashlar.volume.ByteRange;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
@@ -587,6 +588,11 @@ public final class RamVolumeService implements VolumeService {
         @Override
         public AssociationId id() {
             return id;
+        }
+
+        @Override
+        public HostConnections on(Shard other) {
+            throw new AssertionError("a session has one shard");
         }
 
         @Override

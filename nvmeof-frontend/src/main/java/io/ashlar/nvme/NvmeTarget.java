@@ -22,7 +22,7 @@ import java.util.List;
 public final class NvmeTarget implements AutoCloseable {
     private static final int QUEUE_ENTRIES_MAX = 128;
 
-    /** A controller's queues share one event loop, so more would only use up connections. */
+    /** Queues are accepted by the event loops in turn, so a controller uses up to this many. */
     private static final int QUEUES_MAX = 4;
 
     /** Controllers that must fit: 256 hosts on two fabrics. */

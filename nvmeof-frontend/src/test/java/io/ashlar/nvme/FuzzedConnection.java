@@ -229,9 +229,4 @@ final class FuzzedConnection implements Effects {
     public void readNow() {
         deliver(Unpooled.EMPTY_BUFFER);
     }
-
-    @Override
-    public void moveTo(Shard shard, Runnable then) {
-        throw new AssertionError("there is only one shard");
-    }
 }

@@ -17,6 +17,7 @@ import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
@@ -262,6 +263,11 @@ final class MemoryVolumes implements VolumeService {
         @Override
         public AssociationId id() {
             return id;
+        }
+
+        @Override
+        public HostConnections on(Shard other) {
+            return new MemoryAssociation(id, other);
         }
 
         @Override

@@ -56,6 +56,9 @@ final class ScriptedVolumes {
                 Association.class,
                 (_, method, arguments) -> {
                     Object result = method.invoke(real, arguments);
+                    if (method.getName().equals("on")) {
+                        return association((Association) result, (Shard) arguments[0]);
+                    }
                     return result instanceof HostConnection opened
                             ? connection(opened, shard)
                             : result;

@@ -1,6 +1,7 @@
 package io.ashlar.volume;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.reservation.AccessKind;
 import io.ashlar.common.reservation.ReservationTable;
@@ -9,24 +10,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A host's session with this node. All methods are called on the association's shard. */
-public interface Association {
+public interface Association extends HostConnections {
     AssociationId id();
 
     /**
-     * Opens a connection of this session.
-     *
-     * @param proof how to verify that the host has not abandoned the connection
+     * Returns a handle for connections that another shard serves. Closing the association fences
+     * them too. The resets below are ordered only with commands from the association's own shard.
      */
-    HostConnection openConnection(ConnectionProof proof);
-
-    /**
-     * Aborts a command. {@code done} runs once the command can no longer take effect on any path:
-     * it was never admitted, or it has completed. The command's own callback runs first, with its
-     * result or with {@link IoError#ABORTED}.
-     *
-     * @param command the value returned by {@link HostConnection#submit}
-     */
-    void abort(long command, Runnable done);
+    HostConnections on(Shard shard);
 
     /**
      * Handles the abort of a command that was never submitted because its data had not arrived. The

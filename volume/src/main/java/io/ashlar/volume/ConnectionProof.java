@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * How a front end verifies that the host has not abandoned a connection (docs/protocol.md, "Changes
- * of path"). Its functions are called on the association's shard.
+ * of path"). Its functions are called on the connection's shard, and so must their callbacks be.
  */
 public sealed interface ConnectionProof {
     /** Sends a ping, and runs the given callback when the reply arrives. */

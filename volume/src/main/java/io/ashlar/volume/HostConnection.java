@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * One transport connection of an association. It bounds the age of the bytes that arrive on it
- * (docs/protocol.md, "Tickets"). All methods and callbacks run on the association's shard.
+ * (docs/protocol.md, "Tickets"). All methods and callbacks run on the shard that opened it.
  */
 public interface HostConnection {
     /**
@@ -34,8 +34,8 @@ public interface HostConnection {
      * Submits a command.
      *
      * @param stamp the value of {@link #stamp} when the command's header was decoded
-     * @param done called once, on the association's shard, never from inside this call
-     * @return the command's number in this association, for {@link Association#abort}
+     * @param done called once, never from inside this call
+     * @return the command's number in this association, for {@link HostConnections#abort}
      */
     long submit(IoRequest request, long stamp, Consumer<IoResult> done);
 
@@ -57,8 +57,7 @@ public interface HostConnection {
     /**
      * Like {@link #closed()}, for an association that continues on other connections.
      *
-     * @param done called on the association's shard once no command of the connection can take
-     *     effect
+     * @param done called once no command of the connection can take effect
      */
     void closed(Runnable done);
 }

@@ -11,6 +11,7 @@ import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
@@ -113,6 +114,11 @@ final class StampRecorder implements VolumeService {
         @Override
         public AssociationId id() {
             return below.id();
+        }
+
+        @Override
+        public HostConnections on(Shard other) {
+            throw new AssertionError("a session has one shard");
         }
 
         @Override

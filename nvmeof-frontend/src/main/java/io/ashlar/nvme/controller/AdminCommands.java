@@ -8,6 +8,7 @@ import io.ashlar.nvme.command.Opcodes;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
 import io.ashlar.volume.VolumeInfo;
+import java.util.function.Consumer;
 
 /** Commands of the admin queue, base specification sections 5 and 6. */
 final class AdminCommands {
@@ -153,14 +154,15 @@ final class AdminCommands {
     private static void abort(Command command) {
         int queueId = command.entry().dword10() & 0xFFFF;
         int commandId = command.entry().dword10() >>> 16;
-        Queue queue = command.controller().queue(queueId);
-        Command meant = queue == null || queue.isAdmin() ? null : queue.command(commandId);
-        if (meant == null || !meant.isSubmitted()) {
-            command.succeed(1);
-            return;
+        Controller controller = command.controller();
+        QueueSlot slot = queueId == 0 ? null : controller.slot(queueId);
+        Consumer<Boolean> done =
+                wasAborted ->
+                        controller.shard().runOrExecute(() -> command.succeed(wasAborted ? 0 : 1));
+        if (slot == null) {
+            done.accept(false);
+        } else {
+            slot.withQueue(queue -> queue.abort(commandId, done), () -> done.accept(false));
         }
-        command.controller()
-                .association()
-                .abort(meant.submittedNumber(), () -> command.succeed(meant.wasAborted() ? 0 : 1));
     }
 }

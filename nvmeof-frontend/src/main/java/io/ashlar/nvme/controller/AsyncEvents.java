@@ -61,6 +61,8 @@ final class AsyncEvents {
     private final List<Runnable> unanswered = new ArrayList<>();
     private int unansweredSeconds;
 
+    private volatile boolean canPing;
+
     /** The Asynchronous Event Configuration that the host has set. */
     int configuration() {
         return configuration;
@@ -68,6 +70,7 @@ final class AsyncEvents {
 
     void configure(int wanted) {
         configuration = wanted;
+        updateCanPing();
         deliver();
     }
 
@@ -97,11 +100,16 @@ final class AsyncEvents {
         configuration = 0;
         requestsPeak = 0;
         unansweredSeconds = 0;
+        updateCanPing();
     }
 
-    /** Whether the host asks for ANA change notices, and replaces its requests. */
+    /** Whether the host asks for ANA change notices, and replaces its requests. Thread-safe. */
     boolean canPing() {
-        return requestsPeak > 0 && isEnabled(Kind.ANA) && unansweredSeconds < PING_SECONDS_MAX;
+        return canPing;
+    }
+
+    private void updateCanPing() {
+        canPing = requestsPeak > 0 && isEnabled(Kind.ANA) && unansweredSeconds < PING_SECONDS_MAX;
     }
 
     /** Runs {@code answered} when the host has reacted to an event that is sent after this call. */
@@ -116,6 +124,7 @@ final class AsyncEvents {
     void onTick() {
         if (!unsent.isEmpty() || !unanswered.isEmpty()) {
             unansweredSeconds++;
+            updateCanPing();
         }
     }
 
@@ -123,6 +132,7 @@ final class AsyncEvents {
         List<Runnable> answered = List.copyOf(unanswered);
         unanswered.clear();
         unansweredSeconds = 0;
+        updateCanPing();
         answered.forEach(Runnable::run);
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authentication Send and Receive of one queue, base specification sections 6.1 and 6.2. A host may
  * authenticate again at any time, with the key that it has then, while its other commands continue.
- * A failure ends the connection. Owned by the controller's shard.
+ * A failure ends the connection. Owned by the queue's shard.
  */
 final class Authentication {
     /** SECP, SPSP1 and SPSP0: the upper three bytes of CDW10. */

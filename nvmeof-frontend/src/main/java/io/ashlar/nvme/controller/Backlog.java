@@ -12,7 +12,7 @@ import java.util.PriorityQueue;
  * A queue's commands that their volumes rejected as overloaded. NVMe has no status like SCSI's TASK
  * SET FULL that makes every host slow down, so they wait here, in order, and are submitted again
  * with their original stamps. Each volume has its own queue, so one at its QoS limit delays no
- * other. Owned by the controller's shard.
+ * other. Owned by the queue's shard.
  */
 final class Backlog {
     private static final long TICK_NANOS = 20_000_000;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One command in progress: receives its data from the host (in the capsule, or by one R2T for all
  * of it; TCP transport section 3.3), runs its I/O, and ends with data and status. Owned by the
- * controller's shard.
+ * queue's shard.
  *
  * <pre>
  *   arrived ─► (R2T, data) ─► (I/O)* ─► over

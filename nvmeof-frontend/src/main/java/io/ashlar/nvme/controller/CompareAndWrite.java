@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One fused Compare and Write of one logical block, NVM command set section 2.1.3. Each command
  * receives its block and returns its credit at once, so neither holds memory that the other waits
- * for. If one fails, so does the other. Owned by the controller's shard.
+ * for. If one fails, so does the other. Owned by the queue's shard.
  */
 final class CompareAndWrite {
     private final Command compare;

@@ -25,17 +25,17 @@ import io.ashlar.nvme.pdu.PduDecoder;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
-import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.netty.buffer.ByteBuf;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * State machine of one NVMe/TCP connection, TCP transport section 3.1, which becomes a queue by the
- * Connect command. Owned by one {@link Shard}, which changes to the controller's shard when an I/O
- * queue connects; does no I/O.
+ * Connect command. Owned by the {@link Shard} that accepted it; does no I/O.
  *
  * <pre>
  *   OPENED ──ICReq──► INITIALIZED ──Connect──► CONNECTING ──► CONNECTED
@@ -72,7 +72,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private final boolean isForDiscovery;
     private final Effects effects;
     private final PduDecoder decoder;
-    private Shard shard;
+    private final Shard shard;
     private State state = State.OPENED;
     private boolean hasDataDigest;
     private boolean wasRefused;
@@ -449,7 +449,14 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             }
             controller.begin(id, null);
             Runnable establish =
-                    () -> establish(controller, entry, request, mustAuthenticate, null);
+                    () ->
+                            establish(
+                                    controller,
+                                    controller.add(0, shard),
+                                    entry,
+                                    request,
+                                    mustAuthenticate,
+                                    null);
             if (isDiscovery || mustAuthenticate) {
                 establish.run();
             } else {
@@ -503,62 +510,82 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             return;
         }
         moveTo(State.CONNECTING);
-        Shard home = controller.shard();
-        if (home.isCurrent()) {
-            addTo(controller, entry, request, mustAuthenticate);
-        } else {
-            shard = home;
-            effects.moveTo(home, () -> addTo(controller, entry, request, mustAuthenticate));
-        }
+        controller
+                .shard()
+                .runOrExecute(() -> {
+                    Runnable outcome = requestSlot(controller, entry, request, mustAuthenticate);
+                    shard.runOrExecute(outcome);
+                });
     }
 
-    private void addTo(
+    /** Runs on the controller's shard, and returns what this connection's shard does next. */
+    private Runnable requestSlot(
             Controller controller,
             SubmissionEntry entry,
             ConnectRequest request,
             boolean mustAuthenticate) {
-        if (state != State.CONNECTING) {
-            return; // closed in the meantime
-        }
         if (!controller.isOf(request) || controller.isDiscovery()) {
-            refuseData(
-                    entry,
-                    ConnectRequest.CONTROLLER_ID,
-                    "controller " + request.controllerId() + " is another host's");
-        } else if (!controller.isEnabled()) {
-            refuse(entry, Status.SEQUENCE_ERROR, 0, "controller is not enabled");
-        } else if (request.queueId() > controller.queuesMax()
-                || controller.queue(request.queueId()) != null) {
-            refuse(
-                    entry,
-                    Status.CONNECT_INVALID_PARAMETERS,
-                    ConnectRequest.QUEUE_ID,
-                    "queue " + request.queueId() + " is in use, or one too many");
-        } else {
-            AsyncEvents events = controller.events();
-            var proof =
-                    new ConnectionProof.OutOfBand(events::canPing, events::ping, effects::readNow);
-            establish(
-                    controller,
-                    entry,
-                    request,
-                    mustAuthenticate,
-                    controller.association().openConnection(proof));
+            return () ->
+                    refuseData(
+                            entry,
+                            ConnectRequest.CONTROLLER_ID,
+                            "controller " + request.controllerId() + " is another host's");
         }
+        if (!controller.isEnabled()) {
+            return () -> refuse(entry, Status.SEQUENCE_ERROR, 0, "controller is not enabled");
+        }
+        if (request.queueId() > controller.queuesMax()
+                || controller.slot(request.queueId()) != null) {
+            return () ->
+                    refuse(
+                            entry,
+                            Status.CONNECT_INVALID_PARAMETERS,
+                            ConnectRequest.QUEUE_ID,
+                            "queue " + request.queueId() + " is in use, or one too many");
+        }
+        QueueSlot slot = controller.add(request.queueId(), shard);
+        HostConnections connections = controller.association().on(shard);
+        return () -> {
+            if (state == State.CONNECTING) {
+                establish(
+                        controller,
+                        slot,
+                        entry,
+                        request,
+                        mustAuthenticate,
+                        open(controller, connections));
+            } else {
+                controller.remove(slot); // closed in the meantime
+            }
+        };
+    }
+
+    /** Pings go through the admin queue, on the controller's shard. */
+    private Queue.Io open(Controller controller, HostConnections connections) {
+        AsyncEvents events = controller.events();
+        Consumer<Runnable> ping =
+                answered ->
+                        controller
+                                .shard()
+                                .runOrExecute(
+                                        () -> events.ping(() -> shard.runOrExecute(answered)));
+        var proof = new ConnectionProof.OutOfBand(events::canPing, ping, effects::readNow);
+        return new Queue.Io(connections, connections.openConnection(proof));
     }
 
     private void establish(
             Controller controller,
+            QueueSlot slot,
             SubmissionEntry entry,
             ConnectRequest request,
             boolean mustAuthenticate,
-            @Nullable HostConnection host) {
+            Queue.@Nullable Io io) {
         moveTo(State.CONNECTED);
         ticks = 0;
         Queue made =
                 new Queue(
                         controller,
-                        request.queueId(),
+                        slot,
                         request.queueEntries(),
                         request.hasFlowControl(),
                         hasDataDigest,
@@ -569,7 +596,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                                 effects,
                                 shard),
                         this::drop,
-                        host);
+                        io);
         queue = made;
         authentication =
                 new Authentication(
@@ -577,7 +604,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         request,
                         mustAuthenticate,
                         made.isAdmin() ? then -> associate(controller, then) : Runnable::run);
-        controller.add(made);
+        slot.fill(made);
         made.complete(
                 entry,
                 Status.SUCCESS,

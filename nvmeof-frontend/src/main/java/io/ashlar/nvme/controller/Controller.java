@@ -14,13 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * State shared by a host's admin queue and its I/O queues. It is created when the admin queue
  * connects and ends when that closes; an I/O queue may close earlier. A discovery controller has
- * neither I/O queues nor an association. Owned by the shard of its admin queue, which serves all
- * its connections.
+ * neither I/O queues nor an association. Owned by the shard of its admin queue, but I/O queues run
+ * on their connections' shards. They use only its identity, {@link #onCommand}, {@link #onLost},
+ * {@link #remove}, and the methods of its parts that are marked as thread-safe.
  */
 final class Controller {
     /** Idle timeout of a discovery controller without keep-alives. */
@@ -38,7 +40,7 @@ final class Controller {
     private final ReservationNotices reservationNotices = new ReservationNotices(events);
     private final IoCounters counters = new IoCounters();
     private final Features features = new Features(this);
-    private final SortedMap<Integer, Queue> queues = new TreeMap<>();
+    private final SortedMap<Integer, QueueSlot> queues = new TreeMap<>();
     private @Nullable Association association;
 
     /** The id of {@link #association}, for other threads. */
@@ -49,7 +51,7 @@ final class Controller {
     private int queuesMax;
 
     /** Seconds since its host sent a command. */
-    private int idleSeconds;
+    private final AtomicInteger idleSeconds = new AtomicInteger();
 
     private List<Portal> portals;
     private long generation = 1;
@@ -154,16 +156,20 @@ final class Controller {
 
     // ---- queues
 
-    @Nullable Queue queue(int queueId) {
+    @Nullable QueueSlot slot(int queueId) {
         return queues.get(queueId);
     }
 
-    void add(Queue queue) {
-        queues.put(queue.id(), queue);
+    /** Gives a queue id to a connection on the given shard. */
+    QueueSlot add(int queueId, Shard home) {
+        QueueSlot slot = new QueueSlot(queueId, home);
+        queues.put(queueId, slot);
+        return slot;
     }
 
-    void remove(Queue queue) {
-        queues.remove(queue.id(), queue);
+    /** Frees a queue id. Any thread. */
+    void remove(QueueSlot slot) {
+        shard.runOrExecute(() -> queues.remove(slot.id(), slot));
     }
 
     boolean hasIoQueues() {
@@ -188,7 +194,7 @@ final class Controller {
         if (queue.isAdmin()) {
             end("admin queue is gone");
         } else {
-            queue.end(() -> remove(queue));
+            queue.end(() -> remove(queue.slot()));
         }
     }
 
@@ -198,7 +204,7 @@ final class Controller {
      * @param done runs when none of their commands can take effect any more
      */
     void endIoQueues(String reason, Runnable done) {
-        List<Queue> ending = new ArrayList<>(queues.tailMap(1).values());
+        List<QueueSlot> ending = new ArrayList<>(queues.tailMap(1).values());
         int[] left = {ending.size() + 1};
         Runnable one =
                 () -> {
@@ -206,12 +212,13 @@ final class Controller {
                         done.run();
                     }
                 };
-        for (Queue queue : ending) {
-            queue.end(() -> {
-                remove(queue);
-                one.run();
-            });
-            queue.drop(reason);
+        for (QueueSlot slot : ending) {
+            slot.end(
+                    reason,
+                    () -> {
+                        remove(slot);
+                        shard.runOrExecute(one);
+                    });
         }
         one.run();
     }
@@ -232,10 +239,9 @@ final class Controller {
             target.controllers().onEnding(host());
         }
         target.controllers().leave(this);
-        List<Queue> all = List.copyOf(queues.values());
+        List<QueueSlot> all = List.copyOf(queues.values());
         queues.clear();
-        all.forEach(queue -> queue.end(() -> {}));
-        all.forEach(queue -> queue.drop(reason));
+        all.forEach(slot -> slot.end(reason, () -> {}));
         if (whole != null) {
             whole.close(() -> target.controllers().onFenced(host()));
         }
@@ -244,7 +250,10 @@ final class Controller {
     // ---- time
 
     void onCommand() {
-        idleSeconds = 0;
+        // Read first, so that busy queues do not contend for the cache line.
+        if (idleSeconds.get() != 0) {
+            idleSeconds.set(0);
+        }
     }
 
     long keepAliveMillis() {
@@ -260,17 +269,12 @@ final class Controller {
      * timeout (base specification section 3.9.2).
      */
     void onTick() {
-        idleSeconds++;
+        int seconds = idleSeconds.incrementAndGet();
         events.onTick();
-        long silentMillis = idleSeconds * MILLIS_PER_SECOND;
+        long silentMillis = seconds * MILLIS_PER_SECOND;
         if (keepAliveMillis > 0 && silentMillis > 2 * keepAliveMillis + MILLIS_PER_SECOND) {
-            end(
-                    "no command for "
-                            + idleSeconds
-                            + " s, keep-alive time-out "
-                            + keepAliveMillis
-                            + " ms");
-        } else if (isDiscovery && keepAliveMillis == 0 && idleSeconds > DISCOVERY_SECONDS_MAX) {
+            end("no command for " + seconds + " s, keep-alive time-out " + keepAliveMillis + " ms");
+        } else if (isDiscovery && keepAliveMillis == 0 && seconds > DISCOVERY_SECONDS_MAX) {
             end("discovery took more than " + DISCOVERY_SECONDS_MAX + " s");
         } else if (isDiscovery) {
             refreshPortals();

@@ -13,8 +13,8 @@ import java.util.List;
 
 /**
  * Copy with source range entries of format 0, NVM command set section 3.2.2. It reads all ranges
- * and then writes once, so a failed read leaves the destination unchanged. Owned by the
- * controller's shard.
+ * and then writes once, so a failed read leaves the destination unchanged. Owned by the queue's
+ * shard.
  */
 final class CopyCommand {
     private static final int ENTRY_BYTES = 32;

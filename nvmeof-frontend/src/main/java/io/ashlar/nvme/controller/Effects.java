@@ -1,7 +1,6 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Payload;
-import io.ashlar.common.Shard;
 import io.ashlar.nvme.pdu.ControllerPdu;
 import io.ashlar.volume.HostOutput;
 
@@ -24,10 +23,4 @@ public interface Effects extends HostOutput {
      * state machine even if it is empty.
      */
     void readNow();
-
-    /**
-     * Serves the connection on another shard from now on. Nothing is read before {@code then} has
-     * run there.
-     */
-    void moveTo(Shard shard, Runnable then);
 }

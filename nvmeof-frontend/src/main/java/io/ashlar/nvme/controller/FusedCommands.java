@@ -6,8 +6,8 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs the fused commands of one I/O queue, base specification section 3.4.2. Owned by the
- * controller's shard.
+ * Pairs the fused commands of one I/O queue, base specification section 3.4.2. Owned by the queue's
+ * shard.
  */
 final class FusedCommands {
     private static final int FIRST = 1;

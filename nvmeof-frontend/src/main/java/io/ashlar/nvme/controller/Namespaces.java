@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class Namespaces {
     private final VolumeService volumes;
     private final String host;
-    private SortedMap<Integer, VolumeInfo> byId = new TreeMap<>();
+
+    /** Replaced, never modified. */
+    private volatile SortedMap<Integer, VolumeInfo> byId = new TreeMap<>();
 
     /** Changed since the host last read the Changed Namespace List. */
     private final SortedSet<Integer> changed = new TreeSet<>();
@@ -78,6 +80,7 @@ final class Namespaces {
                 && one.hasCache() == other.hasCache();
     }
 
+    /** Thread-safe. */
     @Nullable VolumeInfo find(int id) {
         return byId.get(id);
     }

@@ -7,6 +7,7 @@ import io.ashlar.nvme.pdu.C2hDataPdu;
 import io.ashlar.nvme.pdu.CapsuleRespPdu;
 import io.ashlar.nvme.pdu.ControllerPdu;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.netty.util.collection.IntObjectHashMap;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,15 +15,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A submission queue with its completion queue, which are one connection. Owned by the controller's
+ * A submission queue with its completion queue, which are one connection. Owned by the connection's
  * shard.
  */
 final class Queue {
     /** SQHD when flow control is disabled. */
     private static final int NO_HEAD = 0xFFFF;
 
+    /** The volume service's handles for an I/O queue. */
+    record Io(HostConnections connections, HostConnection host) {}
+
     private final Controller controller;
-    private final int id;
+    private final QueueSlot slot;
     private final int entries;
     private final boolean hasFlowControl;
     private final boolean hasDataDigest;
@@ -30,7 +34,7 @@ final class Queue {
     private final Credit credit;
     private final Backlog backlog;
     private final Consumer<String> drop;
-    private final @Nullable HostConnection host;
+    private final @Nullable Io io;
     private final IntObjectHashMap<Command> commands = new IntObjectHashMap<>();
     private final FusedCommands fused = new FusedCommands();
     private int head;
@@ -42,28 +46,28 @@ final class Queue {
     /**
      * @param entries commands that the host may have in it
      * @param drop ends its connection, with the reason
-     * @param host the volume service's handle for the connection; the admin queue has none
+     * @param io null for the admin queue
      */
     Queue(
             Controller controller,
-            int id,
+            QueueSlot slot,
             int entries,
             boolean hasFlowControl,
             boolean hasDataDigest,
             Effects effects,
             Credit credit,
             Consumer<String> drop,
-            @Nullable HostConnection host) {
+            @Nullable Io io) {
         this.controller = controller;
-        this.id = id;
+        this.slot = slot;
         this.entries = entries;
         this.hasFlowControl = hasFlowControl;
         this.hasDataDigest = hasDataDigest;
         this.effects = effects;
         this.credit = credit;
-        this.backlog = new Backlog(controller.shard());
+        this.backlog = new Backlog(slot.shard());
         this.drop = drop;
-        this.host = host;
+        this.io = io;
         onEntry(); // its connect command
     }
 
@@ -72,11 +76,15 @@ final class Queue {
     }
 
     int id() {
-        return id;
+        return slot.id();
+    }
+
+    QueueSlot slot() {
+        return slot;
     }
 
     boolean isAdmin() {
-        return id == 0;
+        return slot.id() == 0;
     }
 
     boolean hasDataDigest() {
@@ -96,21 +104,25 @@ final class Queue {
     }
 
     HostConnection host() {
-        return java.util.Objects.requireNonNull(host, "an I/O queue");
+        return io().host;
+    }
+
+    private Io io() {
+        return java.util.Objects.requireNonNull(io, "an I/O queue");
     }
 
     // ---- commands
 
     /** Called for each socket read, before its PDUs are handled. */
     void onRead(int bytes, boolean queueEmpty) {
-        if (host != null) {
-            host.received(bytes, queueEmpty);
+        if (io != null) {
+            io.host.received(bytes, queueEmpty);
         }
     }
 
     /** The stamp for a command whose first byte has just arrived. */
     long stamp() {
-        return host == null ? 0 : host.stamp();
+        return io == null ? 0 : io.host.stamp();
     }
 
     boolean isFull() {
@@ -180,6 +192,20 @@ final class Queue {
     // ---- termination
 
     /**
+     * Aborts a command's I/O. A command that is still waiting for data continues.
+     *
+     * @param done receives whether the command was aborted, once that is certain
+     */
+    void abort(int commandId, Consumer<Boolean> done) {
+        Command meant = commands.get(commandId);
+        if (meant == null || !meant.isSubmitted()) {
+            done.accept(false);
+        } else {
+            io().connections.abort(meant.submittedNumber(), () -> done.accept(meant.wasAborted()));
+        }
+    }
+
+    /**
      * Disconnect, base specification section 6.4: completes when none of the queue's other commands
      * can take effect any more.
      */
@@ -190,8 +216,8 @@ final class Queue {
             }
         }
         host().closed(() -> {
+            controller.remove(slot); // first, since the host may reuse the id at once
             command.succeed();
-            controller.remove(this);
             drop("queue is disconnected");
         });
     }
@@ -217,11 +243,10 @@ final class Queue {
         }
         hasEnded = true;
         List.copyOf(commands.values()).forEach(Command::abandon);
-        HostConnection open = host;
-        if (open == null) {
+        if (io == null) {
             onFenced();
         } else {
-            open.closed(this::onFenced);
+            io.host.closed(this::onFenced);
         }
     }
 

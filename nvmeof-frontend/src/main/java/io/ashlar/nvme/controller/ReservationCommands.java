@@ -14,6 +14,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,14 +137,21 @@ final class ReservationCommands {
             command.fail(Status.DATA_LENGTH_INVALID);
         } else {
             int length = (int) bytes;
-            command.reserve(
-                    length,
-                    () ->
-                            command.controller()
-                                    .association()
-                                    .reservations(
-                                            volume.id(), table -> report(command, table, length)));
+            command.reserve(length, () -> readTable(command, volume, length));
         }
+    }
+
+    private static void readTable(Command command, VolumeInfo volume, int bytes) {
+        Controller controller = command.controller();
+        Consumer<Optional<ReservationTable>> done =
+                table ->
+                        command.queue()
+                                .slot()
+                                .shard()
+                                .runOrExecute(() -> report(command, table, bytes));
+        controller
+                .shard()
+                .runOrExecute(() -> controller.association().reservations(volume.id(), done));
     }
 
     private static void report(Command command, Optional<ReservationTable> table, int bytes) {

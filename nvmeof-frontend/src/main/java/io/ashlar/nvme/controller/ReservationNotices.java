@@ -8,6 +8,7 @@ import io.ashlar.volume.IoRequest;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * What one controller has learned of other hosts' reservation changes: the queue of notification
@@ -25,9 +26,9 @@ final class ReservationNotices {
     private final Map<VolumeId, Integer> masks = new HashMap<>();
 
     /** The value of {@link #preemptions} after the last preemption on each volume. */
-    private final Map<VolumeId, Long> preempted = new HashMap<>();
+    private final Map<VolumeId, Long> preempted = new ConcurrentHashMap<>();
 
-    private long preemptions;
+    private volatile long preemptions;
     private long count;
 
     ReservationNotices(AsyncEvents events) {
@@ -36,7 +37,9 @@ final class ReservationNotices {
 
     void add(VolumeId volume, Notice.Kind kind) {
         if (kind == Notice.Kind.PREEMPTED) {
-            preempted.put(volume, ++preemptions);
+            long number = preemptions + 1;
+            preempted.put(volume, number); // first, for readers on other shards
+            preemptions = number;
         }
         int type = ReservationLog.typeOf(kind);
         if ((mask(volume) & 1 << type) != 0) {
@@ -77,14 +80,14 @@ final class ReservationNotices {
         count = 0;
     }
 
-    /** How often the host has lost a registration, on any volume. */
+    /** How often the host has lost a registration, on any volume. Thread-safe. */
     long preemptions() {
         return preemptions;
     }
 
     /**
      * Whether a request must be aborted, because it changes data and its host was preempted while
-     * its command waited here. The owner aborts only what has reached it.
+     * its command waited here. The owner aborts only what has reached it. Thread-safe.
      *
      * @param before {@link #preemptions} when the command arrived
      */

@@ -6,6 +6,7 @@ import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
@@ -43,9 +44,17 @@ final class RetryingFrontEnd {
     private static Association of(Association association) {
         return intercept(
                 Association.class,
-                association,
+                of(Association.class, association),
+                "on",
+                arguments -> of(HostConnections.class, association.on((Shard) arguments[0])));
+    }
+
+    private static <T extends HostConnections> T of(Class<T> type, T connections) {
+        return intercept(
+                type,
+                connections,
                 "openConnection",
-                arguments -> of(association.openConnection((ConnectionProof) arguments[0])));
+                arguments -> of(connections.openConnection((ConnectionProof) arguments[0])));
     }
 
     private static HostConnection of(HostConnection connection) {

@@ -12,6 +12,7 @@ import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnection;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.PathState;
 import io.ashlar.volume.Reset;
@@ -63,6 +64,10 @@ final class DirectPath implements HostPath {
     private final VolumeService service;
     private final Listener listener;
     private final SimShard shard;
+
+    /** The association's shard. As in NVMe's front end, it differs from an I/O queue's. */
+    private final SimShard home;
+
     private final HostWire toNode;
     private final HostWire toHost;
     private final HostWire adminQueue;
@@ -81,6 +86,7 @@ final class DirectPath implements HostPath {
     private boolean abandoned;
     private boolean closedByTarget;
     private @Nullable Association association;
+    private @Nullable HostConnections connections;
     private @Nullable HostConnection connection;
 
     /**
@@ -107,6 +113,7 @@ final class DirectPath implements HostPath {
         this.service = service;
         this.listener = listener;
         this.shard = process.shard("front-end of " + host);
+        this.home = style.answersPings() ? shard : process.shard("admin queue of " + host);
         this.heardAtNanos = world.nowNanos();
     }
 
@@ -215,15 +222,21 @@ final class DirectPath implements HostPath {
         service.associate(
                 id,
                 this::onEvent,
-                shard,
+                home,
                 given -> {
-                    association = given;
-                    connection = given.openConnection(proof());
-                    if (!style.answersPings()) {
-                        lookAgainAndAgain();
-                    }
-                    tellSizes(() -> listener.onUp(this));
+                    HostConnections here = given.on(shard);
+                    shard.runOrExecute(() -> onAssociated(given, here));
                 });
+    }
+
+    private void onAssociated(Association given, HostConnections here) {
+        association = given;
+        connections = here;
+        connection = here.openConnection(proof());
+        if (!style.answersPings()) {
+            lookAgainAndAgain();
+        }
+        tellSizes(() -> listener.onUp(this));
     }
 
     private ConnectionProof proof() {
@@ -274,7 +287,8 @@ final class DirectPath implements HostPath {
     private void read() {
         HostConnection open = connection;
         Association nexus = association;
-        if (open == null || nexus == null || closedByTarget) {
+        HostConnections here = connections;
+        if (open == null || nexus == null || here == null || closedByTarget) {
             return;
         }
         Bytes bytes = received.poll();
@@ -304,14 +318,15 @@ final class DirectPath implements HostPath {
                     // The command has already completed.
                     answer(() -> listener.onAborted(this, tag));
                 } else {
-                    nexus.abort(command, () -> answer(() -> listener.onAborted(this, tag)));
+                    here.abort(command, () -> answer(() -> listener.onAborted(this, tag)));
                 }
             }
             case Bytes.Reset(VolumeId volume, long tag) ->
-                    nexus.reset(
-                            volume,
-                            Reset.LOGICAL_UNIT,
-                            () -> answer(() -> listener.onReset(this, volume, tag)));
+                    home.runOrExecute(() ->
+                            nexus.reset(
+                                    volume,
+                                    Reset.LOGICAL_UNIT,
+                                    () -> answer(() -> listener.onReset(this, volume, tag))));
             case Bytes.AreYouThere() -> answer(() -> {});
             case Bytes.Pong(Runnable answered) -> answered.run();
         }
@@ -323,7 +338,7 @@ final class DirectPath implements HostPath {
         if (open != null && nexus != null && !closedByTarget) {
             closedByTarget = true;
             open.closed();
-            nexus.close(() -> {});
+            home.runOrExecute(() -> nexus.close(() -> {}));
         }
     }
 

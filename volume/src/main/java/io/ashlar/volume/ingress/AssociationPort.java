@@ -18,7 +18,7 @@ import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.CopyPoint;
 import io.ashlar.volume.HostConnection;
-import io.ashlar.volume.IoError;
+import io.ashlar.volume.HostConnections;
 import io.ashlar.volume.IoRequest;
 import io.ashlar.volume.IoResult;
 import io.ashlar.volume.MoveResult;
@@ -30,12 +30,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The side of an association that runs on the front end's shard. */
+/**
+ * The side of an association that runs on the front end's shards. Its methods that are not public
+ * may be called on the shard of any of its connections.
+ */
 final class AssociationPort implements Association {
     /** Log2 of the number of connections that an association may open in its lifetime. */
     private static final int CONNECTION_BITS = 20;
@@ -55,15 +58,14 @@ final class AssociationPort implements Association {
     /** One per ingress. */
     private final List<AssociationState> states = new ArrayList<>();
 
-    private final List<ConnectionPort> connections = new ArrayList<>();
+    /** The open connections, on all shards. */
+    private final List<ConnectionPort> connections = new CopyOnWriteArrayList<>();
 
-    /** Outstanding commands. */
-    private final SortedMap<Long, PendingCommand> pending = new TreeMap<>();
-
+    private final ShardConnections own;
     private final Comparisons comparisons;
-    private long commandCount;
-    private long connectionCount;
-    private boolean isClosed;
+    private final AtomicLong commandCount = new AtomicLong();
+    private final AtomicLong connectionCount = new AtomicLong();
+    private volatile boolean isClosed;
 
     AssociationPort(
             Ingresses ingresses,
@@ -79,11 +81,8 @@ final class AssociationPort implements Association {
         for (int i = 0; i < ingresses.all().size(); i++) {
             states.add(new AssociationState(id, number, listener, shard, this));
         }
+        this.own = new ShardConnections(this, shard);
         this.comparisons = new Comparisons(id.host(), context.post().self(), number);
-    }
-
-    Shard shard() {
-        return shard;
     }
 
     /** Returns the association's state in the given ingress. */
@@ -102,16 +101,20 @@ final class AssociationPort implements Association {
         void run(Ingress ingress, AssociationState association, Runnable done);
     }
 
+    void onAllIngresses(Request request, Runnable done) {
+        onAllIngresses(request, shard, done);
+    }
+
     /**
      * Runs a request on all ingresses.
      *
-     * @param done runs on this shard when all have completed it
+     * @param done runs on {@code caller} when all have completed it
      */
-    void onAllIngresses(Request request, Runnable done) {
+    void onAllIngresses(Request request, Shard caller, Runnable done) {
         int[] open = {states.size()};
         Runnable answered =
                 () ->
-                        shard.execute(() -> {
+                        caller.execute(() -> {
                             if (--open[0] == 0) {
                                 done.run();
                             }
@@ -126,20 +129,16 @@ final class AssociationPort implements Association {
     }
 
     long nextCommand() {
-        return ++commandCount;
+        return commandCount.incrementAndGet();
     }
 
     /** Returns a connection number that is unique in this process. */
     private long nextConnection() {
-        return (number << CONNECTION_BITS) | ++connectionCount;
+        return (number << CONNECTION_BITS) | connectionCount.incrementAndGet();
     }
 
     static long associationOf(long connection) {
         return connection >> CONNECTION_BITS;
-    }
-
-    void onSubmitted(PendingCommand command) {
-        pending.put(command.number, command);
     }
 
     Comparisons comparisons() {
@@ -154,8 +153,11 @@ final class AssociationPort implements Association {
             long nanos = context.clock().nanos() - command.receivedNanos;
             context.counters().stages.add(command.volume(), isRead, Span.INGRESS, nanos);
         }
-        pending.remove(command.number);
-        onPause();
+        for (ConnectionPort connection : connections) {
+            if (connection.shard().isCurrent()) {
+                connection.onPause();
+            }
+        }
     }
 
     /**
@@ -163,23 +165,21 @@ final class AssociationPort implements Association {
      * association closes, since a fenced connection, an owner move or a reset can fail the request.
      */
     void settle(IoRequest.Settle settle) {
-        assert shard.isCurrent();
         if (isClosed) {
             return;
         }
-        if (connections.isEmpty()) {
+        ConnectionPort connection = connections.stream().findFirst().orElse(null);
+        if (connection == null) {
             settleLater(settle);
             return;
         }
-        ConnectionPort connection = connections.getFirst();
-        connection.submit(
-                settle,
-                connection.stamp(),
+        Consumer<IoResult> done =
                 result -> {
                     if (comparisons.isUnsettled(settle, result)) {
                         settleLater(settle);
                     }
-                });
+                };
+        connection.shard().runOrExecute(() -> connection.submit(settle, connection.stamp(), done));
     }
 
     private void settleLater(IoRequest.Settle settle) {
@@ -196,7 +196,7 @@ final class AssociationPort implements Association {
      */
     void onPause() {
         for (ConnectionPort connection : connections) {
-            connection.onPause();
+            connection.shard().runOrExecute(connection::onPause);
         }
     }
 
@@ -206,9 +206,18 @@ final class AssociationPort implements Association {
     }
 
     @Override
+    public HostConnections on(Shard other) {
+        return new ShardConnections(this, other);
+    }
+
+    @Override
     public HostConnection openConnection(ConnectionProof proof) {
-        assert shard.isCurrent();
-        ConnectionPort connection = new ConnectionPort(ingresses, this, nextConnection(), proof);
+        return own.openConnection(proof);
+    }
+
+    /** Called on the connection's shard. */
+    ConnectionPort open(ShardConnections home, ConnectionProof proof) {
+        ConnectionPort connection = new ConnectionPort(ingresses, home, nextConnection(), proof);
         connections.add(connection);
         for (Ingress ingress : ingresses.all()) {
             ConnectionState state = connection.state(ingress);
@@ -219,21 +228,7 @@ final class AssociationPort implements Association {
 
     @Override
     public void abort(long command, Runnable done) {
-        assert shard.isCurrent();
-        comparisons.onAborted();
-        PendingCommand pendingCommand = pending.get(command);
-        if (pendingCommand == null) {
-            shard.execute(done);
-            return;
-        }
-        Runnable settled =
-                () ->
-                        shard.execute(() -> {
-                            pendingCommand.answer(new IoResult.Failed(IoError.ABORTED));
-                            done.run();
-                        });
-        onIngressOf(
-                pendingCommand.volume(), (ingress, _) -> ingress.abort(pendingCommand, settled));
+        own.abort(command, done);
     }
 
     @Override
@@ -348,7 +343,8 @@ final class AssociationPort implements Association {
     public void close(Runnable done) {
         assert shard.isCurrent();
         isClosed = true;
-        connections.forEach(ConnectionPort::end);
+        // A command that another shard submits meanwhile is refused or aborted by its ingress.
+        connections.forEach(connection -> connection.shard().runOrExecute(connection::end));
         connections.clear();
         onAllIngresses(Ingress::close, done);
     }

@@ -599,7 +599,10 @@ final class Commands {
                 retry(command, volume);
             } else {
                 forget(command);
-                command.association().shard.execute(() -> command.connection.port.refuse(command));
+                command.connection
+                        .port
+                        .shard()
+                        .execute(() -> command.connection.port.refuse(command));
             }
         }
     }
@@ -628,12 +631,12 @@ final class Commands {
 
     private void answer(PendingCommand command) {
         forget(command);
-        command.association().shard.execute(() -> command.answer(command.assemble()));
+        command.connection.port.shard().execute(() -> command.answer(command.assemble()));
     }
 
     private void answer(PendingCommand command, IoResult result) {
         forget(command);
-        command.association().shard.execute(() -> command.answer(result));
+        command.connection.port.shard().execute(() -> command.answer(result));
     }
 
     private void forget(PendingCommand command) {

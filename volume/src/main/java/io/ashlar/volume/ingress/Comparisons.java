@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An association's COMPARE AND WRITE state: which commands may be retries, and which responses the
- * host has not confirmed (ADR 9). Owned by the association's shard.
+ * host has not confirmed (ADR 9). Thread-safe.
  *
  * <p>A host retries a command if it gets no response, or one with an unknown outcome. Until either
  * happens, two commands of one association are distinct. Afterwards, the association counts as a
@@ -53,7 +53,7 @@ final class Comparisons {
     }
 
     /** Builds the metadata for a new command. */
-    Comparison comparison(IoRequest.CompareAndWrite request, long command) {
+    synchronized Comparison comparison(IoRequest.CompareAndWrite request, long command) {
         CompareMark mark =
                 CompareMark.of(host, request.compared(), request.data(), origin(), command);
         List<CompareMark.Command> answered =
@@ -80,12 +80,16 @@ final class Comparisons {
         if (comparison == null || !(command.request instanceof IoRequest.CompareAndWrite compare)) {
             return;
         }
+        onAnswered(
+                command.number,
+                new IoRequest.Settle(compare.volume(), compare.offset(), comparison.mark()),
+                result);
+    }
+
+    private synchronized void onAnswered(long command, IoRequest.Settle settle, IoResult result) {
         switch (result) {
             case IoResult.Done _ -> {
-                unconfirmed.put(
-                        command.number,
-                        new IoRequest.Settle(
-                                compare.volume(), compare.offset(), comparison.mark()));
+                unconfirmed.put(command, settle);
                 if (unconfirmed.size() > UNCONFIRMED_MAX) {
                     unconfirmed.pollFirstEntry();
                 }
@@ -96,12 +100,12 @@ final class Comparisons {
     }
 
     /** Records that the host aborted a command, which may already have executed. */
-    void onAborted() {
+    synchronized void onAborted() {
         failures++;
     }
 
     /** Returns the settle request for a command whose response the host has received, or null. */
-    IoRequest.@Nullable Settle onDelivered(long command) {
+    synchronized IoRequest.@Nullable Settle onDelivered(long command) {
         IoRequest.Settle settle = unconfirmed.remove(command);
         if (settle != null) {
             unsettled.put(command, settle);
@@ -117,7 +121,7 @@ final class Comparisons {
      *
      * @return whether to retry it
      */
-    boolean isUnsettled(IoRequest.Settle settle, IoResult result) {
+    synchronized boolean isUnsettled(IoRequest.Settle settle, IoResult result) {
         boolean isOver =
                 switch (result) {
                     case IoResult.Done _, IoResult.Miscompared _, IoResult.CopyPointTaken _ -> true;

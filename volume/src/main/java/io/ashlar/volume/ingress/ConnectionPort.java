@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The side of a host connection that runs on the association's shard. It bounds the age of received
+ * The side of a host connection that runs on the front end's shard. It bounds the age of received
  * bytes, and pings the host.
  */
 final class ConnectionPort implements HostConnection {
@@ -24,6 +24,7 @@ final class ConnectionPort implements HostConnection {
 
     private final Ingresses ingresses;
     private final IngressContext context;
+    private final ShardConnections home;
     private final AssociationPort association;
     private final Shard shard;
     private final ConnectionProof proof;
@@ -37,12 +38,12 @@ final class ConnectionPort implements HostConnection {
     private boolean isPinging;
     private boolean isClosed;
 
-    ConnectionPort(
-            Ingresses ingresses, AssociationPort association, long number, ConnectionProof proof) {
+    ConnectionPort(Ingresses ingresses, ShardConnections home, long number, ConnectionProof proof) {
         this.ingresses = ingresses;
         this.context = ingresses.context();
-        this.association = association;
-        this.shard = association.shard();
+        this.home = home;
+        this.association = home.association;
+        this.shard = home.shard;
         this.proof = proof;
         // The host sends its first command after the login response, and so after this moment.
         RoundTrip login = RoundTrip.startingNow(context);
@@ -50,6 +51,14 @@ final class ConnectionPort implements HostConnection {
         for (Ingress ingress : ingresses.all()) {
             states.add(new ConnectionState(association.state(ingress), number, this, login));
         }
+    }
+
+    Shard shard() {
+        return shard;
+    }
+
+    void onAnswered(PendingCommand command, IoResult result) {
+        home.onAnswered(command, result);
     }
 
     /** Returns the connection's state in the given ingress. */
@@ -128,7 +137,7 @@ final class ConnectionPort implements HostConnection {
         if (retry != null) {
             onRoundTrip(retry);
         }
-        association.onSubmitted(command);
+        home.onSubmitted(command);
         if (isClosed || association.isClosed()) {
             shard.execute(() -> command.answer(new IoResult.Failed(IoError.ABORTED)));
         } else {
@@ -174,7 +183,9 @@ final class ConnectionPort implements HostConnection {
         end();
         association.onConnectionClosed(this);
         association.onAllIngresses(
-                (ingress, _, done) -> ingress.closeConnection(state(ingress), done), decided);
+                (ingress, _, done) -> ingress.closeConnection(state(ingress), done),
+                shard,
+                decided);
     }
 
     /** Stops accepting commands. */

@@ -9,7 +9,7 @@ final class ConnectionState {
     final AssociationState association;
     final long number;
 
-    /** Its counterpart on the association's shard. */
+    /** Its counterpart on the front end's shard. */
     final ConnectionPort port;
 
     /** The newest round trip that the host has completed. */

@@ -394,7 +394,7 @@ public final class Ingress {
                 association == null ? null : association.connections.get(ping.connection());
         if (connection != null && association != null) {
             connection.pingsAwaited.put(ping.volume(), context.tickets().arrivals());
-            association.shard.execute(() -> connection.port.ping(() -> {}));
+            connection.port.shard().execute(() -> connection.port.ping(() -> {}));
         }
     }
 

@@ -73,7 +73,7 @@ final class PendingCommand {
     long heldUntilNanos;
     final TreeMap<Integer, ToIngress.PartDone> results = new TreeMap<>();
 
-    // Owned by the association's shard:
+    // Owned by the connection's shard:
 
     private boolean isAnswered;
 
@@ -107,11 +107,11 @@ final class PendingCommand {
         return connection.association;
     }
 
-    /** Completes the command, on the association's shard. Only the first call has an effect. */
+    /** Completes the command, on the connection's shard. Only the first call has an effect. */
     void answer(IoResult result) {
         if (!isAnswered) {
             isAnswered = true;
-            association().port.onAnswered(this, result);
+            connection.port.onAnswered(this, result);
             done.accept(result);
         }
     }

@@ -171,8 +171,10 @@ final class WriteGate {
                     review();
                 };
         ConnectionState connection = write.command.connection;
-        connection.association.shard.execute(
-                () -> connection.port.ping(() -> context.shard().execute(over)));
+        connection
+                .port
+                .shard()
+                .execute(() -> connection.port.ping(() -> context.shard().execute(over)));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.ashlar.common.Shard;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /** A Netty event loop as a {@link Shard}. */
@@ -13,9 +14,18 @@ public record EventLoopShard(EventLoop loop) implements Shard {
         return loop.inEventLoop();
     }
 
+    /**
+     * Drops the task if the loop has stopped, since loops that call each other stop in any order.
+     */
     @Override
     public void execute(Runnable task) {
-        loop.execute(task);
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            if (!loop.isShuttingDown()) {
+                throw e;
+            }
+        }
     }
 
     @Override
