@@ -74,6 +74,9 @@ final class MemoryVolumes implements VolumeService {
     /** Writes are not answered until they are aborted. */
     volatile boolean isStuck;
 
+    /** Receives the completion of each closed connection's fence. */
+    volatile Consumer<Runnable> onFence = Runnable::run;
+
     volatile List<Portal> portals =
             List.of(new Portal(HERE, "192.0.2.1", 4420), new Portal(THERE, "2001:db8::2", 4421));
 
@@ -388,7 +391,7 @@ final class MemoryVolumes implements VolumeService {
 
             @Override
             public void closed(Runnable done) {
-                shard.execute(done);
+                onFence.accept(() -> shard.execute(done));
             }
         }
     }

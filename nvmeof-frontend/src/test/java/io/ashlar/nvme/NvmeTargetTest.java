@@ -20,7 +20,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -353,6 +355,43 @@ class NvmeTargetTest {
         }
     }
 
+    /** Polls CSTS, as hosts do. */
+    private static void awaitStatus(HostQueue admin, long wanted) throws IOException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        while (admin.property(0x1C, false).result() != wanted) {
+            assertThat(System.nanoTime() - deadline).as("time past the deadline").isNegative();
+        }
+    }
+
+    /** A host may retry its commands elsewhere once the controller is no longer ready. */
+    @Test
+    void queuesUseAllLoopsAndAResetWaitsForEach() throws IOException {
+        try (HostQueue admin = admin(false, false);
+                HostQueue first = io(admin, false, false);
+                HostQueue second = open()) {
+            assertThat(second.connect(2, controllerId(admin), SUBSYSTEM, HostQueue.HOST).status())
+                    .isZero();
+            assertThat(volumes.connections)
+                    .extracting(MemoryVolumes.Opened::shard)
+                    .hasSize(2)
+                    .doesNotHaveDuplicates();
+            byte[] data = random(4096);
+            assertThat(first.write(nsid, 8, 8, data).status()).isZero();
+            assertThat(second.read(nsid, 8, 8, data.length).data()).isEqualTo(data);
+
+            BlockingQueue<Runnable> fences = new LinkedBlockingQueue<>();
+            volumes.onFence = fences::add;
+            assertThat(admin.configure(0).status()).isZero();
+            assertThat(first.isClosed()).isTrue();
+            assertThat(second.isClosed()).isTrue();
+            for (int i = 0; i < 2; i++) {
+                assertThat(admin.property(0x1C, false).result()).isEqualTo(1);
+                fences.remove().run();
+            }
+            awaitStatus(admin, 0);
+        }
+    }
+
     /** Protects what comes after: a controller that was shut down has nothing under way. */
     @Test
     void aShutdownEndsTheQueues() throws IOException {
@@ -360,7 +399,7 @@ class NvmeTargetTest {
                 HostQueue queue = io(admin, false, false)) {
             assertThat(admin.configure(ENABLE | 1 << 14).status()).isZero();
             assertThat(queue.isClosed()).isTrue();
-            assertThat(admin.property(0x1C, false).result()).isEqualTo(2 << 2 | 1);
+            awaitStatus(admin, 2 << 2 | 1);
             assertThat(admin.property(0x00, true).result() & 0xFFFF).isEqualTo(127);
         }
         try (HostQueue admin = admin(false, false);
