@@ -70,7 +70,7 @@ final class OutgoingStream {
         lane.frames().increment();
         return switch (now.queue.offer(frame)) {
             case QUEUED -> true;
-            case WAKE -> runOnLoop(now.connection::drain);
+            case WAKE -> runOnLoop(now.connection::drainSoon);
             case CLOSED -> false;
             case OVERFLOW -> {
                 long queued = lane.settings().queues().bytes();

@@ -158,6 +158,11 @@ final class SendQueue {
         return due;
     }
 
+    /** The cost of all buffers that are not written yet. */
+    long bytes() {
+        return bytes;
+    }
+
     /** Runs a task once the present backlog, if there is one, is written or dropped. */
     void whenSent(Runnable task) {
         if (bytes > BACKLOG_BYTES) {

@@ -67,6 +67,33 @@ class TcpTransportTest {
         }
     }
 
+    /** One read or commit makes many groups send, each after its own number of tasks. */
+    @Test
+    void messagesOfAChainOfTasksShareOneWrite() {
+        try (TestCluster cluster = new TestCluster()) {
+            var one = cluster.start(1, 1);
+            var two = cluster.start(2, 1);
+            one.transport.peers(List.of(node(2)));
+            await(() -> one.data.isConnected(two.id()));
+            EventLoopShard home = cluster.dataLoops().getLast();
+            List<Long> queuedBefore = new CopyOnWriteArrayList<>();
+            Runnable[] step = new Runnable[1];
+            step[0] =
+                    () -> {
+                        queuedBefore.add(one.transport.queuedBytes());
+                        one.send(node(2), queuedBefore.size());
+                        if (queuedBefore.size() < 4) {
+                            home.execute(step[0]);
+                        }
+                    };
+
+            home.execute(step[0]);
+
+            await(() -> two.data.numbers().equals(List.of(1L, 2L, 3L, 4L)));
+            assertThat(queuedBefore.subList(1, 4)).doesNotContain(0L);
+        }
+    }
+
     /** A stalled node falls silent on the liveness lane only, and can come back. */
     @Test
     void suspendedLivenessSendsNothingUntilResumed() {
