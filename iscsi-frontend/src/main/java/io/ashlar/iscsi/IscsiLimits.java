@@ -28,7 +28,7 @@ public record IscsiLimits(
         int answerSeconds) {
     /** The defaults. */
     public static final IscsiLimits DEFAULT =
-            new IscsiLimits(1024, 128, 64, 64, 16 * 1024 * 1024, 512 * 1024 * 1024, 10, 10, 10);
+            new IscsiLimits(1024, 128, 64, 256, 16 * 1024 * 1024, 512 * 1024 * 1024, 10, 10, 10);
 
     public IscsiLimits {
         Check.argument(

@@ -43,7 +43,7 @@ public final class MemoryBudget {
     }
 
     /** Whether enough is in use that slow readers must be restricted. */
-    boolean isContended() {
+    public boolean isContended() {
         return used.get() > bytesMax / 4;
     }
 

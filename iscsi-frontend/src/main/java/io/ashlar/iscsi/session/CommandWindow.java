@@ -6,15 +6,22 @@ import io.ashlar.iscsi.SessionRules.Rule;
 import io.ashlar.iscsi.pdu.SerialNumber;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * CmdSN, ExpCmdSN and MaxCmdSN, RFC 7143 section 4.2.2.1. Commands are delivered in CmdSN order:
  * early ones wait here, and those outside the window are ignored. MaxCmdSN advances by one for each
  * completed command, so the window size bounds the commands in progress.
+ *
+ * <p>While the node's memory is contended, the window narrows to {@value #NARROW} as commands
+ * complete. Initiators then wait, where their unsolicited data would get TASK SET FULL.
  */
 final class CommandWindow {
+    static final int NARROW = 64;
+
     private final int size;
+    private final BooleanSupplier isContended;
     private final @Nullable Runnable[] early;
     private final SessionRules rules;
 
@@ -22,6 +29,9 @@ final class CommandWindow {
     private int expected;
 
     private int max;
+
+    /** Completed commands that have not advanced MaxCmdSN. */
+    private int withheld;
 
     /** Immediate requests that wait for all commands with a lower CmdSN. */
     private final List<Awaiting> awaiting = new ArrayList<>(0);
@@ -31,9 +41,10 @@ final class CommandWindow {
     /**
      * @param size a power of two, so that slots do not collide when CmdSN wraps around
      */
-    CommandWindow(int size, int firstCmdSn, SessionRules rules) {
+    CommandWindow(int size, int firstCmdSn, SessionRules rules, BooleanSupplier isContended) {
         Check.argument(Integer.bitCount(size) == 1, "command window of %s", size);
         this.size = size;
+        this.isContended = isContended;
         this.rules = rules;
         this.early = new Runnable[size];
         this.expected = firstCmdSn;
@@ -117,7 +128,12 @@ final class CommandWindow {
 
     /** A command that has used up a CmdSN has ended. */
     void finished() {
-        max++;
+        int keep =
+                size > NARROW && isContended.getAsBoolean()
+                        ? Math.min(withheld + 1, size - NARROW)
+                        : 0;
+        max += withheld + 1 - keep;
+        withheld = keep;
     }
 
     private void deliverEarly() {

@@ -72,7 +72,11 @@ final class Session {
         this.parameters = parameters;
         this.shard = shard;
         this.window =
-                new CommandWindow(target.limits().commandWindow(), firstCmdSn, target.rules());
+                new CommandWindow(
+                        target.limits().commandWindow(),
+                        firstCmdSn,
+                        target.rules(),
+                        target.budget()::isContended);
         this.memory = target.budget().share();
     }
 
