@@ -891,6 +891,7 @@ class CommandLineTest {
         assertThat(ashlar("dev", "--address", "192.0.2.1")).isEqualTo(2);
         assertThat(ashlar("dev", "--address", "198.51.101.1")).isEqualTo(2);
         assertThat(ashlar("dev", "--address", "203.0.113.0")).isEqualTo(2);
+        assertThat(ashlar("dev", "load", "--protocol", "fc")).isEqualTo(2);
         assertThat(ashlar("dev", "load", "--seconds", "0")).isEqualTo(2);
     }
 

@@ -439,7 +439,7 @@ public final class DevCommand implements Runnable {
     @Command(
             name = "load",
             description = {
-                "Run a write and read benchmark over iSCSI, as a host would.",
+                "Run a write and read benchmark, as a host would.",
                 "It uses a temporary volume, which is deleted afterwards."
             })
     void load(
@@ -455,13 +455,23 @@ public final class DevCommand implements Runnable {
                             description =
                                     "The node that owns the volume; by default the cluster"
                                             + " chooses.")
-                    @Nullable Integer number) {
+                    @Nullable Integer number,
+            @Option(
+                            names = "--protocol",
+                            paramLabel = "iscsi|nvme",
+                            description = "Default: ${DEFAULT-VALUE}.",
+                            defaultValue = "iscsi")
+                    String protocol) {
+        if (!protocol.matches("iscsi|nvme")) {
+            throw usage("--protocol " + protocol + ": give iscsi or nvme");
+        }
         if (seconds < 1 || seconds > LOAD_SECONDS_MAX) {
             throw usage("--seconds " + seconds + ": give 1 to " + LOAD_SECONDS_MAX);
         }
         DevCluster cluster = DevCluster.existing(directory);
         DevNode owner = number == null ? null : running(number);
-        new DevLoad(cluster, spec.commandLine().getOut()).run(owner, seconds);
+        new DevLoad(cluster, spec.commandLine().getOut(), protocol.equals("nvme"))
+                .run(owner, seconds);
     }
 
     private DevNode running(int number) {

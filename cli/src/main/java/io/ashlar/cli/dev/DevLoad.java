@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** {@code ashlar dev load}: runs a series of workloads against a development cluster over iSCSI. */
+/** {@code ashlar dev load}: runs a series of workloads against a development cluster. */
 final class DevLoad {
     private static final String VOLUMES = "/v1/volumes";
 
@@ -25,6 +25,7 @@ final class DevLoad {
     private final DevCluster cluster;
     private final ApiClient client;
     private final PrintWriter out;
+    private final boolean isNvme;
 
     /** A temporary volume, so that no user data is overwritten. */
     private final String volume = "dev-load-" + ProcessHandle.current().pid();
@@ -32,7 +33,11 @@ final class DevLoad {
     /** Set when the process exits and deletes the volume. */
     private volatile boolean isOver;
 
-    DevLoad(DevCluster cluster, PrintWriter out) {
+    /**
+     * @param isNvme NVMe/TCP instead of iSCSI
+     */
+    DevLoad(DevCluster cluster, PrintWriter out, boolean isNvme) {
+        this.isNvme = isNvme;
         this.cluster = cluster;
         this.client = cluster.client();
         this.out = out;
@@ -51,16 +56,23 @@ final class DevLoad {
             owner = wanted.number();
             client.change("POST", path() + "/move", new VolumeSchemas.MoveVolume(owner));
         }
+        if (isNvme && !cluster.node(owner).servesNvme()) {
+            throw CliException.failed(
+                    "node "
+                            + owner
+                            + " was started without NVMe/TCP; free its ports and restart it");
+        }
         try (Initiator host = attach(made, owner)) {
             long nanos = TimeUnit.SECONDS.toNanos(seconds);
-            run(host, new Initiator.Load(true, SMALL, 1, false, made.bytes()), nanos);
-            run(host, new Initiator.Load(true, SMALL, 32, false, made.bytes()), nanos);
-            int pieces = run(host, new Initiator.Load(true, LARGE, 8, true, made.bytes()), nanos);
+            run(host, new Initiator.Load(100, SMALL, 1, false, made.bytes()), nanos);
+            run(host, new Initiator.Load(100, SMALL, 32, false, made.bytes()), nanos);
+            int pieces = run(host, new Initiator.Load(100, LARGE, 8, true, made.bytes()), nanos);
             // Read only what was written: unallocated blocks need no disk I/O.
             long written = Math.min((long) pieces * LARGE, made.bytes());
-            run(host, new Initiator.Load(false, SMALL, 1, false, written), nanos);
-            run(host, new Initiator.Load(false, SMALL, 32, false, written), nanos);
-            run(host, new Initiator.Load(false, LARGE, 8, true, written), nanos);
+            run(host, new Initiator.Load(0, SMALL, 1, false, written), nanos);
+            run(host, new Initiator.Load(0, SMALL, 32, false, written), nanos);
+            run(host, new Initiator.Load(0, LARGE, 8, true, written), nanos);
+            run(host, new Initiator.Load(30, SMALL, 16, false, written), nanos);
         } catch (IOException e) {
             if (isOver) {
                 return;
@@ -94,14 +106,24 @@ final class DevLoad {
 
     private Initiator attach(VolumeSchemas.Volume made, int node) throws IOException {
         DevSettings settings = cluster.settings();
+        String target = client.get("/v1/status").path("target").asString();
+        if (isNvme) {
+            return NvmeInitiator.connect(
+                    new InetSocketAddress(
+                            settings.addressOf(node),
+                            DevSettings.NVME_PORT + settings.portOffset()),
+                    target.replaceFirst("^iqn", "nqn"),
+                    Math.toIntExact(made.id()),
+                    made.logicalBlockBytes());
+        }
         Integer lun = made.anyHostLun();
         if (lun == null) {
             throw new IOException("no host sees volume " + volume + " any more");
         }
-        return new Initiator(
+        return new IscsiInitiator(
                 new InetSocketAddress(
                         settings.addressOf(node), DevSettings.ISCSI_PORT + settings.portOffset()),
-                client.get("/v1/status").path("target").asString(),
+                target,
                 lun,
                 made.logicalBlockBytes());
     }
@@ -115,7 +137,11 @@ final class DevLoad {
         out.printf(
                 Locale.ROOT,
                 "%-5s %3d KiB, %2d at once: %6.0f/s, median %6.2f ms, 99 %% within %6.2f ms%n",
-                load.isWrite() ? "write" : "read",
+                switch (load.writePercent()) {
+                    case 0 -> "read";
+                    case 100 -> "write";
+                    default -> "mixed";
+                },
                 load.bytes() >> 10,
                 load.depth(),
                 took.length / seconds,

@@ -1,196 +1,72 @@
 package io.ashlar.cli.dev;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Locale;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/**
- * A minimal iSCSI initiator (RFC 7143) for load generation: one session with one connection, no
- * CHAP and no digests. It negotiates the same parameters as a kernel initiator. Not thread-safe.
- */
-final class Initiator implements AutoCloseable {
+/** Runs workloads on one volume, over the protocol of a subclass. Not thread-safe. */
+abstract class Initiator implements AutoCloseable {
+    /** The result of {@link #answer} for a PDU that completes no command. */
+    static final int NONE = 0xFFFF_FFFF;
+
+    static final int TIMEOUT_MILLIS = 30_000;
+
+    /** The largest command. */
+    static final int BYTES_MAX = 1 << 20;
+
     /**
      * A workload.
      *
-     * @param isWrite writes or reads
+     * @param writePercent the share of writes; the other commands are reads
      * @param bytes per command
      * @param depth the queue depth
      * @param inOrder sequential from offset 0, or random
      * @param span how many of the volume's bytes are used
      */
-    record Load(boolean isWrite, int bytes, int depth, boolean inOrder, long span) {}
+    record Load(int writePercent, int bytes, int depth, boolean inOrder, long span) {}
 
-    private static final String NAME = "iqn.2026-11.io.ashlar:dev-load";
-    private static final int TIMEOUT_MILLIS = 30_000;
+    /** A command in flight. */
+    record Task(boolean isWrite, long offset, int bytes, long beganNanos) {
+        /** Whether the command may be sent again at the target's request. */
+        boolean mayRepeat() {
+            return System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
+        }
+    }
 
-    /** An ISID of the random type; two more bytes distinguish processes. */
-    private static final int ISID = 0x8041_5348;
+    /** The data of every write. */
+    final byte[] payload = new byte[BYTES_MAX];
 
-    private static final int BHS_BYTES = 48;
-    private static final int NONE = 0xFFFF_FFFF;
-    private static final int FINAL = 0x80;
-    private static final int IMMEDIATE = 0x40;
-
-    private static final int NOP_OUT = 0x00;
-    private static final int SCSI_COMMAND = 0x01;
-    private static final int LOGIN_REQUEST = 0x03;
-    private static final int DATA_OUT = 0x05;
-    private static final int NOP_IN = 0x20;
-    private static final int SCSI_RESPONSE = 0x21;
-    private static final int LOGIN_RESPONSE = 0x23;
-    private static final int DATA_IN = 0x25;
-    private static final int R2T = 0x31;
-
-    private static final int GOOD = 0x00;
-    private static final int CHECK_CONDITION = 0x02;
-    private static final int BUSY = 0x08;
-    private static final int TASK_SET_FULL = 0x28;
-    private static final int UNIT_ATTENTION = 6;
-
-    private static final int READ_16 = 0x88;
-    private static final int WRITE_16 = 0x8A;
-
-    private static final int SEGMENT_BYTES = 256 << 10;
-    private static final int BURST_BYTES = 1 << 20;
-    private static final Map<String, String> OFFERS =
-            Map.ofEntries(
-                    Map.entry("HeaderDigest", "None"),
-                    Map.entry("DataDigest", "None"),
-                    Map.entry("InitialR2T", "Yes"),
-                    Map.entry("ImmediateData", "Yes"),
-                    Map.entry("MaxRecvDataSegmentLength", Integer.toString(SEGMENT_BYTES)),
-                    Map.entry("MaxBurstLength", Integer.toString(BURST_BYTES)),
-                    Map.entry("FirstBurstLength", Integer.toString(SEGMENT_BYTES)),
-                    Map.entry("MaxConnections", "1"),
-                    Map.entry("MaxOutstandingR2T", "1"),
-                    Map.entry("DataPDUInOrder", "Yes"),
-                    Map.entry("DataSequenceInOrder", "Yes"),
-                    Map.entry("DefaultTime2Wait", "2"),
-                    Map.entry("DefaultTime2Retain", "0"),
-                    Map.entry("ErrorRecoveryLevel", "0"));
-
-    private final Socket socket = new Socket();
-    private final DataInputStream in;
-    private final OutputStream out;
-    private final int lun;
-    private final int blockBytes;
     private final SplittableRandom random = new SplittableRandom(1);
-    private final byte[] payload = new byte[BURST_BYTES];
 
-    /** The basic header that was read last, and the one that is being written. */
-    private final ByteBuffer header = ByteBuffer.allocate(BHS_BYTES);
+    Initiator() {
+        random.nextBytes(payload);
+    }
 
-    private final ByteBuffer outgoing = ByteBuffer.allocate(BHS_BYTES);
-    private byte[] data = new byte[SEGMENT_BYTES];
-    private int dataBytes;
+    /** Whether the target accepts another command. */
+    abstract boolean maySend();
 
-    private int sendSegmentBytes = 8192;
-    private int immediateBytes;
-    private int cmdSn = 1;
-    private int maxCmdSn = 1;
-    private int expStatSn;
+    /** Sends a command; it may stay buffered until {@link #flush}. */
+    abstract void command(int tag, Task task) throws IOException;
+
+    abstract void flush() throws IOException;
 
     /**
-     * Connects and logs in.
+     * Handles one PDU; returns the tag of the command that it completes, or {@link #NONE}.
      *
-     * @param lun below 256
-     * @param blockBytes a logical block of the volume
+     * @param tasks by tag
      */
-    Initiator(InetSocketAddress portal, String target, int lun, int blockBytes) throws IOException {
-        this.lun = lun;
-        this.blockBytes = blockBytes;
-        random.nextBytes(payload);
-        try {
-            socket.connect(portal, TIMEOUT_MILLIS);
-            socket.setTcpNoDelay(true);
-            socket.setSoTimeout(TIMEOUT_MILLIS);
-            in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-            out = new BufferedOutputStream(socket.getOutputStream(), 1 << 16);
-            logIn(target);
-        } catch (IOException e) {
-            socket.close();
-            throw e;
-        }
-    }
+    abstract int answer(Task[] tasks) throws IOException;
 
-    private void logIn(String target) throws IOException {
-        Map<String, String> identity =
-                Map.of(
-                        "InitiatorName",
-                        NAME,
-                        "TargetName",
-                        target,
-                        "SessionType",
-                        "Normal",
-                        "AuthMethod",
-                        "None");
-        logIn(0, 1, identity);
-        Map<String, String> answers = logIn(1, 3, OFFERS);
-        sendSegmentBytes = number(answers, "MaxRecvDataSegmentLength", sendSegmentBytes);
-        immediateBytes =
-                answers.getOrDefault("ImmediateData", "Yes").equals("Yes")
-                        ? Math.min(
-                                sendSegmentBytes,
-                                number(answers, "FirstBurstLength", SEGMENT_BYTES))
-                        : 0;
-    }
-
-    private static int number(Map<String, String> answers, String key, int otherwise) {
-        String answer = answers.get(key);
-        return answer == null ? otherwise : Integer.decode(answer);
-    }
-
-    /** Runs one login stage, and returns the target's keys. */
-    private Map<String, String> logIn(int stage, int next, Map<String, String> keys)
-            throws IOException {
-        StringBuilder text = new StringBuilder();
-        keys.forEach((key, value) -> text.append(key).append('=').append(value).append('\0'));
-        byte[] request = text.toString().getBytes(StandardCharsets.US_ASCII);
-        begin(LOGIN_REQUEST | IMMEDIATE, FINAL | stage << 2 | next);
-        outgoing.putInt(8, ISID).putShort(12, (short) ProcessHandle.current().pid());
-        outgoing.putInt(24, cmdSn);
-        send(request, 0, request.length);
-        out.flush();
-        receive();
-        if (header.get(0) != LOGIN_RESPONSE || header.getShort(36) != 0) {
-            throw new IOException(
-                    String.format(
-                            Locale.ROOT,
-                            "the login was refused, status %04x",
-                            header.getShort(36) & 0xFFFF));
-        }
-        if ((header.get(1) & FINAL) == 0) {
-            throw new IOException("the target requires authentication");
-        }
-        Map<String, String> answers = new HashMap<>();
-        String answer = new String(data, 0, dataBytes, StandardCharsets.US_ASCII);
-        for (String pair : answer.split("\0", -1)) {
-            String[] parts = pair.split("=", 2);
-            if (parts.length == 2) {
-                answers.put(parts[0], parts[1]);
-            }
-        }
-        return answers;
-    }
+    @Override
+    public abstract void close() throws IOException;
 
     /**
      * Runs a workload for the given time.
      *
      * @return each command's latency in nanoseconds, in completion order
      */
-    long[] run(Load load, long nanos) throws IOException {
+    final long[] run(Load load, long nanos) throws IOException {
         Task[] tasks = new Task[load.depth];
         long[] took = new long[1 << 12];
         int ended = 0;
@@ -200,146 +76,27 @@ final class Initiator implements AutoCloseable {
         long end = System.nanoTime() + nanos;
         while (true) {
             for (int tag = 0; tag < tasks.length && System.nanoTime() - end < 0; tag++) {
-                if (tasks[tag] == null && cmdSn - maxCmdSn <= 0) {
+                if (tasks[tag] == null && maySend()) {
                     long place = load.inOrder ? started % places : random.nextLong(places);
-                    tasks[tag] = new Task(load, place * load.bytes / blockBytes, System.nanoTime());
+                    boolean isWrite = random.nextInt(100) < load.writePercent;
+                    tasks[tag] =
+                            new Task(isWrite, place * load.bytes, load.bytes, System.nanoTime());
                     command(tag, tasks[tag]);
                     started++;
                     underWay++;
                 }
             }
-            out.flush();
+            flush();
             if (underWay == 0) {
                 return Arrays.copyOf(took, ended);
             }
             int tag = answer(tasks);
             if (tag != NONE) {
                 took = ended == took.length ? Arrays.copyOf(took, 2 * ended) : took;
-                took[ended++] = System.nanoTime() - tasks[tag].began;
+                took[ended++] = System.nanoTime() - tasks[tag].beganNanos;
                 tasks[tag] = null;
                 underWay--;
             }
         }
-    }
-
-    private record Task(Load load, long block, long began) {}
-
-    private void command(int tag, Task task) throws IOException {
-        Load load = task.load;
-        begin(SCSI_COMMAND, FINAL | (load.isWrite ? 0x20 : 0x40) | 1);
-        outgoing.putInt(16, tag).putInt(20, load.bytes).putInt(24, cmdSn++);
-        outgoing.put(32, (byte) (load.isWrite ? WRITE_16 : READ_16)).putLong(34, task.block);
-        outgoing.putInt(42, load.bytes / blockBytes);
-        send(payload, 0, load.isWrite ? Math.min(load.bytes, immediateBytes) : 0);
-    }
-
-    /** Handles one PDU; returns the tag of the command that it completes, or NONE. */
-    private int answer(Task[] tasks) throws IOException {
-        receive();
-        int tag = header.getInt(16);
-        switch (header.get(0)) {
-            case NOP_IN -> {
-                if (header.getInt(20) != NONE) {
-                    int transferTag = header.getInt(20);
-                    begin(NOP_OUT | IMMEDIATE, FINAL);
-                    outgoing.putInt(16, NONE).putInt(20, transferTag).putInt(24, cmdSn);
-                    send(data, 0, dataBytes);
-                    out.flush();
-                }
-                return NONE;
-            }
-            case R2T -> {
-                sendData(tag, header.getInt(20), header.getInt(40), header.getInt(44));
-                return NONE;
-            }
-            case DATA_IN -> {
-                boolean hasStatus = (header.get(1) & 1) != 0;
-                return hasStatus && isDone(tag, tasks) ? tag : NONE;
-            }
-            case SCSI_RESPONSE -> {
-                return isDone(tag, tasks) ? tag : NONE;
-            }
-            default ->
-                    throw new IOException(
-                            String.format(
-                                    Locale.ROOT, "the target sent opcode %02x", header.get(0)));
-        }
-    }
-
-    /** Retries a command that got BUSY, TASK SET FULL or a unit attention. */
-    private boolean isDone(int tag, Task[] tasks) throws IOException {
-        int status = header.get(3) & 0xFF;
-        int senseKey = status == CHECK_CONDITION && dataBytes > 4 ? data[4] & 0x0F : 0;
-        if (status == GOOD) {
-            return true;
-        }
-        boolean mayRepeat =
-                System.nanoTime() - tasks[tag].began < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)
-                        && (status == BUSY
-                                || status == TASK_SET_FULL
-                                || senseKey == UNIT_ATTENTION);
-        if (!mayRepeat) {
-            throw new IOException(
-                    String.format(
-                            Locale.ROOT,
-                            "a command ended with SCSI status %02xh, sense key %xh",
-                            status,
-                            senseKey));
-        }
-        command(tag, tasks[tag]);
-        return false;
-    }
-
-    private void sendData(int tag, int transferTag, int offset, int bytes) throws IOException {
-        int dataSn = 0;
-        for (int sent = 0; sent < bytes; ) {
-            int now = Math.min(bytes - sent, sendSegmentBytes);
-            begin(DATA_OUT, sent + now == bytes ? FINAL : 0);
-            outgoing.putInt(16, tag).putInt(20, transferTag).putInt(36, dataSn++);
-            outgoing.putInt(40, offset + sent);
-            send(payload, offset + sent, now);
-            sent += now;
-        }
-    }
-
-    private void begin(int opcode, int flags) {
-        Arrays.fill(outgoing.array(), (byte) 0);
-        outgoing.put(0, (byte) opcode).put(1, (byte) flags).put(9, (byte) lun);
-    }
-
-    private void send(byte[] from, int offset, int bytes) throws IOException {
-        outgoing.putInt(4, bytes).putInt(28, expStatSn);
-        out.write(outgoing.array());
-        out.write(from, offset, bytes);
-        for (int padding = -bytes & 3; padding > 0; padding--) {
-            out.write(0);
-        }
-    }
-
-    private void receive() throws IOException {
-        in.readFully(header.array());
-        dataBytes = header.getInt(4) & 0xFFFFFF;
-        if (dataBytes > data.length) {
-            throw new IOException("the target sent a segment of " + dataBytes + " bytes");
-        }
-        in.skipNBytes(4L * header.get(4));
-        in.readFully(data, 0, dataBytes);
-        in.skipNBytes(-dataBytes & 3);
-        boolean hasStatSn =
-                switch (header.get(0)) {
-                    case R2T -> false;
-                    case DATA_IN -> (header.get(1) & 1) != 0;
-                    case NOP_IN -> header.getInt(16) != NONE;
-                    default -> true;
-                };
-        if (hasStatSn) {
-            expStatSn = header.getInt(24) + 1;
-        }
-        maxCmdSn = header.getInt(32) - maxCmdSn > 0 ? header.getInt(32) : maxCmdSn;
-    }
-
-    @Override
-    public void close() throws IOException {
-        socket.close();
     }
 }

@@ -362,6 +362,7 @@ final class EveryVerbIT {
         verbs.note("dev status");
         cluster.awaitHealthy();
         cluster.dev("load", "--seconds", "1");
+        cluster.dev("load", "--seconds", "1", "--protocol", "nvme");
         verbs.note("dev load");
     }
 
