@@ -32,6 +32,11 @@ public final class MetadataReserve implements AutoCloseable {
 
     private static final long CHECK_MILLIS = 100;
 
+    /** No writer fills this much between two rare checks. */
+    private static final long AMPLE_BYTES = 16L << 30;
+
+    private static final long RARE_CHECK_MILLIS = 1000;
+
     /** Between two releases, so that a writer which is about to hit ENOSPC is not fed them all. */
     private static final long RELEASE_PAUSE_MILLIS = 1000;
 
@@ -61,10 +66,14 @@ public final class MetadataReserve implements AutoCloseable {
             do {
                 hasReleased = adjust(directory, KEPT_FOR_START_BYTES, RESERVE_BYTES);
             } while (!closed.await(
-                    hasReleased ? RELEASE_PAUSE_MILLIS : CHECK_MILLIS, TimeUnit.MILLISECONDS));
+                    hasReleased ? RELEASE_PAUSE_MILLIS : checkMillis(), TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
             // an interrupt stops the thread
         }
+    }
+
+    private long checkMillis() {
+        return directory.toFile().getUsableSpace() > AMPLE_BYTES ? RARE_CHECK_MILLIS : CHECK_MILLIS;
     }
 
     /** Returns whether it has released space. */
