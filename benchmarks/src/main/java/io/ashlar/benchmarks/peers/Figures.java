@@ -63,13 +63,13 @@ final class Figures {
         var rows = new TreeMap<String, Measurement>(former == null ? Map.of() : former.rows());
         rows.put(row, measurement);
         // Earlier rows of an uncommitted build must not pass for those of a later commit.
-        boolean isTainted = former != null && !SourceTree.isPublishable(former.version());
+        String cited =
+                former == null || SourceTree.isPublishable(former.version())
+                        ? version
+                        : former.version();
         stores.put(
                 store.id(),
-                new Of(
-                        isTainted ? former.version() : version,
-                        rows,
-                        former == null ? new TreeMap<>() : former.counts()));
+                new Of(cited, rows, former == null ? new TreeMap<>() : former.counts()));
         save();
     }
 
