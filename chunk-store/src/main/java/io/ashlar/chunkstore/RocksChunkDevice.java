@@ -5,10 +5,12 @@ import io.ashlar.chunkstore.rocks.DeviceIdentity;
 import io.ashlar.chunkstore.rocks.RocksDevice;
 import io.ashlar.chunkstore.rocks.db.NoSpace;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.RandomSource;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * Devices on RocksDB, one instance per data disk (ADR 23). A directory is formatted once and then
@@ -19,6 +21,7 @@ import java.util.function.IntPredicate;
  * DIRECTORY/db/             RocksDB
  * DIRECTORY/blocks          payloads, and a journal
  * DIRECTORY/pages           the page map: which pages of that are allocated
+ * DIRECTORY/synced          the last journal record that was fsynced
  * DIRECTORY/flushed         the number of the last checkpoint, which RocksDB must have
  * DIRECTORY/reserve         preallocated space, released when the file system is full
  * DIRECTORY/control-state/  the node's backups of the control state
@@ -50,11 +53,19 @@ public final class RocksChunkDevice {
      *
      * @param compressedPools whether new writes to the pool with a given id are compressed (ADR
      *     21); called for each write, on a device thread. Stored blocks are readable either way
+     * @param active the cluster's active format version, which bounds the device's; called for each
+     *     commit, on a device thread
      * @throws DeviceException if the directory has no device of this cluster and node, or it is in
      *     use, corrupt, not writable or of an unknown version; it is then unchanged
      */
+    public static ChunkDevice open(
+            DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
+        return RocksDevice.open(config, compressedPools, active);
+    }
+
+    /** Opens a directory without raising its format version beyond the oldest supported one. */
     public static ChunkDevice open(DeviceConfig config, IntPredicate compressedPools) {
-        return RocksDevice.open(config, compressedPools);
+        return open(config, compressedPools, () -> FormatVersion.OLDEST);
     }
 
     /**

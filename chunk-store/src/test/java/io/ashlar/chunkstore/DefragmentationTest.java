@@ -6,6 +6,7 @@ import static io.ashlar.chunkstore.TestDevice.blocks;
 import static io.ashlar.chunkstore.TestDevice.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Clock;
 import io.ashlar.common.RandomSource;
 import io.ashlar.common.Sizes;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +43,7 @@ class DefragmentationTest {
     }
 
     private void writeBackwards(TestDevice device, Blocks contents) {
-        for (int block = BLOCKS - 1; block >= 0; block--) {
+        for (int block = contents.count() - 1; block >= 0; block--) {
             device.writeCached(append(++sequence, range(block, 1), contents.part(block, 1)));
         }
     }
@@ -72,6 +75,36 @@ class DefragmentationTest {
             assertThat(device.readOk(range(0, BLOCKS)).data()).isEqualTo(contents.data());
             assertThat(device.device.writes().waiting() + device.device.writes().requests())
                     .isZero();
+        }
+    }
+
+    /** The clock stands still during the reads, so a rate limit would admit only the first. */
+    @Test
+    void anIdleDeviceRewritesEverythingInOnePass() throws IOException {
+        AtomicLong nanos = new AtomicLong();
+        DeviceConfig config =
+                DeviceConfig.of(directory(), TestDevice.CLUSTER, TestDevice.NODE, nanos::get)
+                        .withNativeDirectory(config().nativeDirectory())
+                        .withReserveBytes(DeviceConfig.RESERVE_BYTES_MIN)
+                        .withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN)
+                        .withCapacityBytes(1L << 30)
+                        .withQueue(QueuePolicy.NONE);
+        RocksChunkDevice.format(config, RandomSource.system());
+        Blocks contents = blocks(8 * BLOCKS, 1);
+        try (TestDevice device = new TestDevice(config)) {
+            writeBackwards(device, contents);
+            nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+            for (int first = 0; first < contents.count(); first += BLOCKS) {
+                device.readOk(range(first, BLOCKS));
+            }
+            Clock real = config().clock();
+            long deadline = real.nanos() + TimeUnit.SECONDS.toNanos(30);
+            for (int first = 0; first < contents.count(); first += BLOCKS) {
+                while (!isContiguous(contents.part(first, BLOCKS))) {
+                    assertThat(real.nanos()).as("waiting for block %s", first).isLessThan(deadline);
+                }
+            }
+            assertThat(device.readOk(range(0, contents.count())).data()).isEqualTo(contents.data());
         }
     }
 

@@ -105,9 +105,9 @@ class DeviceDirectoryTest {
     @Test
     void refusesAnUnknownFormatVersion() throws IOException {
         formatWithData();
-        String text = Files.readString(identity()).replace("ashlar-device 4", "ashlar-device 5");
+        String text = Files.readString(identity()).replace("ashlar-device 5", "ashlar-device 6");
         Files.writeString(identity(), text);
-        refuses(config(directory), "version 5", "up to 4");
+        refuses(config(directory), "version 6", "up to 5");
     }
 
     /** A damaged identity says nothing about whose the data is. */

@@ -4,17 +4,19 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.PgId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * What a device must hold after some batches: the checksum of each block, and each group's
+ * What a device must hold after some batches: the checksum of each block, and each group's log and
  * committed point. Immutable, so that a test can keep every state that a power cut may go back to.
  */
-record DeviceModel(Map<Place, int[]> checksums, Map<PgId, Long> committed) {
-    static final DeviceModel EMPTY = new DeviceModel(Map.of(), Map.of());
+record DeviceModel(
+        Map<Place, int[]> checksums, Map<PgId, List<LogEntry>> logs, Map<PgId, Long> committed) {
+    static final DeviceModel EMPTY = new DeviceModel(Map.of(), Map.of(), Map.of());
 
     /** Tests use the first mebibyte of each chunk. */
     static final int CHUNK_BLOCKS = 256;
@@ -26,22 +28,34 @@ record DeviceModel(Map<Place, int[]> checksums, Map<PgId, Long> committed) {
     }
 
     DeviceModel after(List<StoreOp> ops) {
-        DeviceModel next = new DeviceModel(new HashMap<>(checksums), new HashMap<>(committed));
+        DeviceModel next =
+                new DeviceModel(
+                        new HashMap<>(checksums), new HashMap<>(logs), new HashMap<>(committed));
         for (StoreOp op : ops) {
             switch (op) {
-                case StoreOp.Append(var pg, _, var entry, var blocks) ->
-                        next.set(pg, entry.range(), blocks);
+                case StoreOp.Append(var pg, _, var entry, var blocks) -> {
+                    next.set(pg, entry.range(), blocks);
+                    next.logOf(pg).add(entry);
+                }
                 case StoreOp.Copy(var pg, _, var range, var blocks) -> next.set(pg, range, blocks);
                 case StoreOp.Committed(var pg, long sequence) -> next.committed.put(pg, sequence);
                 case StoreOp.DropGroup(var pg) -> {
                     next.checksums.keySet().removeIf(place -> place.pg.equals(pg));
                     next.committed.remove(pg);
+                    next.logs.remove(pg);
                 }
-                case StoreOp.TrimLog _ -> {}
+                case StoreOp.TrimLog(var pg, long through) ->
+                        next.logOf(pg).removeIf(entry -> entry.sequence() <= through);
                 default -> throw new AssertionError(op + " is not modelled");
             }
         }
         return next;
+    }
+
+    /** Replaces a log, which earlier states share, with a copy to modify. */
+    private List<LogEntry> logOf(PgId pg) {
+        logs.put(pg, new ArrayList<>(logs.getOrDefault(pg, List.of())));
+        return logs.get(pg);
     }
 
     private void set(PgId pg, BlockRange range, Blocks blocks) {

@@ -20,6 +20,7 @@ enum FileDamage {
     OPTIONS,
     PAGE_MAP,
     FLUSH_STAMP,
+    SYNC_MARKER,
     RESERVE,
     IDENTITY;
 
@@ -63,6 +64,10 @@ enum FileDamage {
                     random.nextInt(2) == 0
                             ? flipInPage(device.resolve("flushed"), random.nextInt(2), 13, random)
                             : spoil(device.resolve("flushed"), random);
+            case SYNC_MARKER ->
+                    random.nextInt(2) == 0
+                            ? flipInPage(device.resolve("synced"), 0, 36, random)
+                            : spoil(device.resolve("synced"), random);
             case RESERVE -> spoil(device.resolve("reserve"), random);
             case IDENTITY -> spoil(device.resolve("ashlar-device"), random);
         };

@@ -28,7 +28,8 @@ class FullDiskTest {
     @BeforeEach
     void mount() throws IOException {
         disk = SmallDisk.mount(directory, 160);
-        device = new ModelledDevice(disk.device());
+        device = new ModelledDevice(disk.device(), Kernel.ALLOWS_ALL);
+        device.finalizeUpgrade();
     }
 
     @AfterEach

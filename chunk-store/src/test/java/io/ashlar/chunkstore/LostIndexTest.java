@@ -110,9 +110,11 @@ class LostIndexTest {
         Images.flip(ofLog, 100);
         DeviceConfig config = config(directory).withTickNanos(ModelledDevice.TICK_NANOS);
         try (TestDevice device = new TestDevice(config)) {
-            // The same log entries again, so that the new tables overlap the damaged one.
+            // The trims make the new tables overlap the damaged one.
             for (int i = 0; i < 100 * WRITES && device.device.failure().isEmpty(); i++) {
-                device.writeCached(NumberedWrites.write(1 + i % WRITES));
+                device.writeCached(
+                        new StoreOp.TrimLog(TestDevice.PG, WRITES),
+                        NumberedWrites.write(1 + i % WRITES));
             }
             assertThat(device.device.failure().orElseThrow()).contains("Corruption");
         }

@@ -18,11 +18,12 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * The life of one device, from its format through random steps. Each episode draws its own weights
- * for the steps, so that some leave out faults that would hide others. It checks that:
+ * for the steps, so that some leave out faults that would hide others. Each start draws what the
+ * kernel refuses. It checks that:
  *
  * <ul>
- *   <li>a read returns the newest acknowledged data, and a power cut loses only the newest cached
- *       writes;
+ *   <li>reads and logs have the newest acknowledged writes, and a power cut loses only the newest
+ *       cached writes;
  *   <li>the device fails, refuses to open or reports corrupt blocks only if a file was damaged;
  *   <li>unless another file fills the disk, deletions are accepted, and a device that is half empty
  *       becomes writable by itself.
@@ -43,6 +44,8 @@ final class ModelEpisode {
     private enum Step {
         SMALL_WRITES,
         LARGE_WRITES,
+        CONCURRENT_WRITES,
+        FINALIZE,
         TRIMS,
         FRAGMENT,
         DROP,
@@ -90,7 +93,11 @@ final class ModelEpisode {
                 damages
                         ? List.of(Step.KILL, Step.KILL, Step.POWER_CUT)
                         : List.of(Step.DROP, Step.DROP));
-        device = new ModelledDevice(disk.device());
+        random = steps;
+        device = new ModelledDevice(disk.device(), anyKernel());
+        if (steps.nextInt(2) == 0) {
+            take(Step.FINALIZE);
+        }
         try {
             for (int i = 0; i < STEPS; i++) {
                 // Its own source, so that a refusal, which depends on timing, shifts no later step.
@@ -115,6 +122,8 @@ final class ModelEpisode {
         switch (step) {
             case SMALL_WRITES -> smallWrites(1 + random.nextInt(800));
             case LARGE_WRITES -> largeWrites(anyGroup(), 1 + random.nextInt(chunks), isCached());
+            case CONCURRENT_WRITES -> concurrentWrites();
+            case FINALIZE -> device.finalizeUpgrade();
             case TRIMS -> trims();
             case FRAGMENT -> fragment();
             case DROP -> drop();
@@ -154,6 +163,19 @@ final class ModelEpisode {
             if (i % 128 == 0) {
                 device.verify(place);
             }
+        }
+    }
+
+    /** Some rounds are large enough that their commits overlap. */
+    private void concurrentWrites() {
+        for (int round = random.nextInt(20); round >= 0; round--) {
+            int blocksMax = random.nextInt(4) == 0 ? 32 : 2;
+            List<StoreOp> ops = new ArrayList<>();
+            for (int i = random.nextInt(64); i >= 0; i--) {
+                Place place = anyPlace();
+                ops.add(anyWrite(place.pg(), anyRange(place, blocksMax)));
+            }
+            counts.merge("accepted concurrent writes", device.writeTogether(ops), Integer::sum);
         }
     }
 
@@ -237,7 +259,7 @@ final class ModelEpisode {
     private void restart() throws IOException {
         device.close();
         maybeDamage(Set.of());
-        device.open();
+        device.open(anyKernel());
         device.verifyAll();
         device.adoptSurvivingState(); // all is synced now
     }
@@ -247,7 +269,7 @@ final class ModelEpisode {
         device.close();
         disk.remount();
         boolean wasDamaged = maybeDamage(Set.of());
-        device.open();
+        device.open(anyKernel());
         if (!wasDamaged) { // a damaged cached write looks like one that a power cut has torn
             device.verifyAll();
         }
@@ -266,7 +288,7 @@ final class ModelEpisode {
         disk.remount();
         // After a power cut, damage to the last synced commit looks like a torn write.
         maybeDamage(Set.of(FileDamage.JOURNAL, FileDamage.PAYLOAD));
-        device.open();
+        device.open(anyKernel());
         device.adoptSurvivingState();
         device.verifyAll();
     }
@@ -288,6 +310,16 @@ final class ModelEpisode {
         count("damage to " + damage);
         device.onDamaged();
         return true;
+    }
+
+    private Kernel anyKernel() {
+        Kernel kernel =
+                random.nextInt(2) == 0
+                        ? Kernel.ALLOWS_ALL
+                        : Kernel.values()[random.nextInt(Kernel.values().length)];
+        trace.add(kernel.name());
+        count("kernel that " + kernel);
+        return kernel;
     }
 
     private boolean isCached() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.chunkstore.DeviceModel.Place;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.Crc32c;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.RandomSource;
@@ -49,11 +50,12 @@ final class ModelledDevice implements AutoCloseable {
     private final List<DeviceModel> history = new ArrayList<>(List.of(DeviceModel.EMPTY));
 
     private TestDevice device;
+    private volatile FormatVersion active = FormatVersion.OLDEST;
     private long sequence;
     private boolean isDamaged;
 
     /** Formats the directory and opens it. */
-    ModelledDevice(Path directory) {
+    ModelledDevice(Path directory, Kernel kernel) {
         config =
                 TestDevice.config(directory)
                         .withJournalBytes(DeviceConfig.JOURNAL_BYTES_MIN)
@@ -61,11 +63,22 @@ final class ModelledDevice implements AutoCloseable {
                         .withQueue(QueuePolicy.NONE)
                         .withTickNanos(TICK_NANOS);
         RocksChunkDevice.format(config, RandomSource.system());
-        open();
+        open(kernel);
     }
 
     void open() {
-        device = new TestDevice(config, pool -> pool == COMPRESSED_POOL);
+        open(Kernel.ALLOWS_ALL);
+    }
+
+    void open(Kernel kernel) {
+        device =
+                kernel.call(() ->
+                        new TestDevice(config, pool -> pool == COMPRESSED_POOL, () -> active));
+    }
+
+    /** Allows the newest device version, as {@code upgrade finalize} does. */
+    void finalizeUpgrade() {
+        active = FormatVersion.NEWEST;
     }
 
     @Override
@@ -117,12 +130,40 @@ final class ModelledDevice implements AutoCloseable {
     boolean write(StoreOp op, boolean isCached) {
         List<StoreOp> batch = numbered(op);
         StoreOp[] ops = batch.toArray(StoreOp[]::new);
-        WriteResult result = isCached ? device.writeCached(ops) : device.write(ops);
+        return onResult(batch, isCached ? device.writeCached(ops) : device.write(ops), isCached);
+    }
+
+    /**
+     * Submits synced writes in one turn of an event loop, so that they share commits. Returns how
+     * many were accepted.
+     */
+    int writeTogether(List<StoreOp> ops) {
+        List<List<StoreOp>> batches = ops.stream().map(this::numbered).toList();
+        var results = ops.stream().map(_ -> new CompletableFuture<WriteResult>()).toList();
+        try (ThreadShard loop = new ThreadShard()) {
+            loop.execute(() -> {
+                for (int i = 0; i < batches.size(); i++) {
+                    device.device.write(batches.get(i), loop, results.get(i)::complete);
+                }
+            });
+            results.forEach(TestDevice::await);
+        }
+        int accepted = 0;
+        for (int i = 0; i < batches.size(); i++) {
+            accepted += onResult(batches.get(i), results.get(i).join(), false) ? 1 : 0;
+        }
+        return accepted;
+    }
+
+    private boolean onResult(List<StoreOp> batch, WriteResult result, boolean isCached) {
         if (result instanceof WriteResult.Failed(String reason)) {
             throw new DeviceFailed(reason);
         }
         if (result instanceof WriteResult.OutOfSpace) {
-            load(op.pg()); // as a replica does, or the group's later entries are refused, too
+            load(
+                    batch.getFirst()
+                            .pg()); // as a replica does, or the group's later entries are refused,
+            // too
             return false;
         }
         DeviceModel next = model().after(batch);
@@ -196,6 +237,11 @@ final class ModelledDevice implements AutoCloseable {
     /** The device must hold exactly the newest state. */
     void verifyAll() {
         assertThat(committedPoints()).as("committed points").isEqualTo(model().committed());
+        for (PgId pg : model().committed().keySet()) {
+            assertThat(load(pg).log())
+                    .as("log of %s", pg)
+                    .isEqualTo(model().logs().getOrDefault(pg, List.of()));
+        }
         touched.forEach(this::verify);
         if (!isDamaged) {
             Map<Integer, Long> sizes =

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -67,6 +69,41 @@ class QueuedReadsTest {
                 assertThat(found.checksums()).containsExactly(written.checksums()[block]);
             }
             assertThat(device.device.reads().merges()).isGreaterThan(BLOCKS / 2);
+        }
+    }
+
+    /** The write thread sleeps until the loop has finished its turn, however long that takes. */
+    @Test
+    void writesOfOneLoopTurnShareACommit() {
+        Path directory = temporary.resolve("device");
+        DeviceConfig config =
+                TestDevice.config(directory)
+                        .withQueue(QueuePolicy.NONE)
+                        .withTickNanos(TimeUnit.HOURS.toNanos(1));
+        RocksChunkDevice.format(config, RandomSource.system());
+        try (TestDevice device = new TestDevice(config);
+                ThreadShard loop = new ThreadShard()) {
+            awaitSleep("write-" + directory.getFileName());
+            CountDownLatch written = new CountDownLatch(BLOCKS);
+            loop.execute(() -> {
+                for (int block = 0; block < BLOCKS; block++) {
+                    device.device.write(
+                            List.of(append(block + 1, range(block, 1), blocks(1, block))),
+                            loop,
+                            _ -> written.countDown());
+                    Thread.yield();
+                }
+            });
+            awaitQuietly(written);
+            assertThat(device.device.writes().submissions()).isOne();
+        }
+    }
+
+    private static void awaitSleep(String name) {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            while (thread.getName().equals(name) && thread.getState() == Thread.State.RUNNABLE) {
+                Thread.onSpinWait();
+            }
         }
     }
 

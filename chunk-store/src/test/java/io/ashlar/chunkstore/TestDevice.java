@@ -3,6 +3,7 @@ package io.ashlar.chunkstore;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.BootTimeClock;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -17,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /** A device with calls that wait, and the values that the tests use. */
 final class TestDevice implements AutoCloseable {
@@ -37,7 +39,11 @@ final class TestDevice implements AutoCloseable {
     }
 
     TestDevice(DeviceConfig config, IntPredicate compressedPools) {
-        device = RocksChunkDevice.open(config, compressedPools);
+        this(config, compressedPools, () -> FormatVersion.NEWEST);
+    }
+
+    TestDevice(DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
+        device = RocksChunkDevice.open(config, compressedPools, active);
     }
 
     static ChunkId chunk(long index) {

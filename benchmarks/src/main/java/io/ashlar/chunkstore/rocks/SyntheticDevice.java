@@ -85,16 +85,15 @@ public final class SyntheticDevice {
     }
 
     private void addGroup(PgId group, long chunks) throws RocksDBException {
-        try (Batch batch = new Batch()) {
-            for (long index = 0; index < chunks; index++) {
-                ChunkId chunk = new ChunkId(new VolumeId(1), 1, index);
-                for (int unit = 0; unit < UNITS_PER_CHUNK; unit++) {
-                    byte[] key = Keys.block(group, chunk, unit * Unit.BLOCKS);
-                    batch.put(store.placesFamily(), key, BlockIndex.value(key, nextUnit()));
-                }
-                store.write(batch);
-                batch.clear();
+        Batch batch = new Batch();
+        for (long index = 0; index < chunks; index++) {
+            ChunkId chunk = new ChunkId(new VolumeId(1), 1, index);
+            for (int unit = 0; unit < UNITS_PER_CHUNK; unit++) {
+                byte[] key = Keys.block(group, chunk, unit * Unit.BLOCKS);
+                batch.put(store.placesFamily(), key, BlockIndex.value(key, nextUnit()));
             }
+            store.write(batch);
+            batch.clear();
         }
         store.flush();
     }

@@ -7,12 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A page file that uses the page cache, so there is no separate data cache to size. Large writes
  * use direct I/O: allocating and copying to cache pages would dominate their cost, and would evict
- * data that is read again. Thread-safe.
+ * data that is read again. So does {@link #writeDirect}. Thread-safe.
  */
 public final class DiskFile implements PageFile {
     /** Writes of at least this size bypass the page cache. */
@@ -22,6 +23,7 @@ public final class DiskFile implements PageFile {
     private final FileChannel channel;
     private final FileSpace space;
     private @Nullable ReadDescriptors readDescriptors;
+    private @Nullable DirectWriter directWriter;
 
     /** The O_DIRECT channel, or null if the file system does not support it. */
     private volatile @Nullable FileChannel direct;
@@ -81,7 +83,7 @@ public final class DiskFile implements PageFile {
                 && data.remaining() >= DIRECT_BYTES_MIN
                 && data.isDirect()
                 && data.alignmentOffset(data.position(), PAGE_BYTES) == 0) {
-            at += writeDirect(directChannel, at, data);
+            at += writeLarge(directChannel, at, data);
         }
         while (data.hasRemaining()) {
             at += channel.write(data, at);
@@ -92,8 +94,7 @@ public final class DiskFile implements PageFile {
      * Writes as many whole pages as possible with direct I/O. The caller writes the rest through
      * the page cache.
      */
-    private int writeDirect(FileChannel directChannel, long at, ByteBuffer data)
-            throws IOException {
+    private int writeLarge(FileChannel directChannel, long at, ByteBuffer data) throws IOException {
         int begun = data.position();
         try {
             while (data.remaining() >= PAGE_BYTES && (data.position() - begun) % PAGE_BYTES == 0) {
@@ -107,6 +108,19 @@ public final class DiskFile implements PageFile {
             directChannel.close();
         }
         return data.position() - begun;
+    }
+
+    /**
+     * Enables {@link #writeDirect}. Blocks until no write of an earlier process is in flight, so
+     * call it before the first read.
+     */
+    public synchronized void openForCommits() throws IOException {
+        directWriter = new DirectWriter(path, direct != null);
+    }
+
+    @Override
+    public void writeDirect(List<PageWrite> writes) throws IOException {
+        write(directWriter == null ? writes : directWriter.write(writes));
     }
 
     @Override
@@ -183,6 +197,10 @@ public final class DiskFile implements PageFile {
         if (readDescriptors != null) {
             readDescriptors.close();
             readDescriptors = null;
+        }
+        if (directWriter != null) {
+            directWriter.close();
+            directWriter = null;
         }
         space.close();
         FileChannel directChannel = direct;

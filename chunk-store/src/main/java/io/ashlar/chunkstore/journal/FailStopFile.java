@@ -2,6 +2,7 @@ package io.ashlar.chunkstore.journal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ final class FailStopFile implements PageFile {
     @Override
     public void write(long page, ByteBuffer data) throws IOException {
         file.write(page, data);
+    }
+
+    @Override
+    public void writeDirect(List<PageWrite> writes) throws IOException {
+        file.writeDirect(writes);
     }
 
     @Override

@@ -14,8 +14,8 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
 /**
- * An io_uring instance for file reads; see io_uring(7) and linux/io_uring.h. Only the thread that
- * created it may use it.
+ * An io_uring instance for file reads and writes; see io_uring(7) and linux/io_uring.h. Only the
+ * thread that created it may use it.
  */
 @SuppressWarnings("restricted") // the rings are mapped memory
 final class IoRing implements AutoCloseable {
@@ -30,6 +30,7 @@ final class IoRing implements AutoCloseable {
 
     private static final long ENTER_GETEVENTS = 1;
     private static final byte OP_READ = 22;
+    private static final byte OP_WRITE = 23;
     private static final long OFF_SQES = 0x10000000L;
     private static final int PROT_READ_WRITE = 3;
     private static final int MAP_SHARED_POPULATE = 0x8001;
@@ -81,7 +82,7 @@ final class IoRing implements AutoCloseable {
 
     interface Completions {
         /**
-         * @param result the number of bytes read, or a negative errno
+         * @param result the number of bytes transferred, or a negative errno
          */
         void onCompletion(int id, int result);
     }
@@ -103,7 +104,7 @@ final class IoRing implements AutoCloseable {
     private int unsubmitted;
 
     /**
-     * @param entries the most reads in flight; a power of two
+     * @param entries the most requests in flight; a power of two
      * @throws IOException if the kernel is too old, or io_uring is disabled or filtered
      */
     IoRing(int entries) throws IOException {
@@ -134,6 +135,8 @@ final class IoRing implements AutoCloseable {
             long arrayEnd = arrayAt + (long) submissionCount * Integer.BYTES;
             rings = map(0, Math.max(arrayEnd, completionsAt + (long) completionCount * CQE_BYTES));
             submissions = map(OFF_SQES, (long) submissionCount * SQE_BYTES);
+            submitAndWait(0, (_, _) -> {}); // a seccomp profile may allow only the setup
+
         } catch (IOException e) {
             close();
             throw e;
@@ -176,8 +179,17 @@ final class IoRing implements AutoCloseable {
 
     /** Queues a read. The memory must stay allocated until its completion is reported. */
     void addRead(int id, int file, long offset, long address, int bytes) {
+        add(OP_READ, id, file, offset, address, bytes);
+    }
+
+    /** Like {@link #addRead}. */
+    void addWrite(int id, int file, long offset, long address, int bytes) {
+        add(OP_WRITE, id, file, offset, address, bytes);
+    }
+
+    private void add(byte operation, int id, int file, long offset, long address, int bytes) {
         long at = (long) (submissionTail++ & submissionMask) * SQE_BYTES;
-        submissions.set(JAVA_BYTE, at, OP_READ);
+        submissions.set(JAVA_BYTE, at, operation);
         submissions.set(JAVA_INT, at + SQE_FD_AT, file);
         submissions.set(JAVA_LONG, at + SQE_OFFSET_AT, offset);
         submissions.set(JAVA_LONG, at + SQE_ADDRESS_AT, address);
@@ -187,7 +199,7 @@ final class IoRing implements AutoCloseable {
     }
 
     /**
-     * Submits the queued reads, waits for {@code count} completions, and reports all available
+     * Submits the queued requests, waits for {@code count} completions, and reports all available
      * ones.
      */
     void submitAndWait(int count, Completions completions) throws IOException {

@@ -4,6 +4,9 @@ import io.ashlar.common.Check;
 import io.ashlar.common.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A ring of records in a file, from which the index recovers its unflushed updates after a crash. A
@@ -16,6 +19,8 @@ final class Journal {
      * one.
      */
     private static final int RECORD_PART = 2;
+
+    private static final byte[] PADDING = new byte[PageFile.PAGE_BYTES];
 
     /** Pages zeroed per write when a journal is created. */
     private static final int ZEROS_PAGES = 256;
@@ -36,13 +41,25 @@ final class Journal {
 
     private volatile Superblock superblock;
 
-    // ---- modified only under this object's lock; only the writing thread reads them without it
+    /** Held while the page at the head is written, which a record and a marker both do. */
+    private final ReentrantLock writingHead = new ReentrantLock();
 
-    private ByteBuffer record = ByteBuffer.allocateDirect(64 * PageFile.PAGE_BYTES);
-    private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
+    /** Modified under {@link #writingHead}; only the writing thread reads it without. */
     private int head;
-    private long next;
-    private long fsynced;
+
+    private ByteBuffer record = PageWrite.allocate(64 * PageFile.PAGE_BYTES);
+
+    /** Guarded by itself. */
+    private final ByteBuffer marker = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
+
+    /** Where the marker is kept, or null if it goes to the head of the ring. */
+    private volatile @Nullable PageFile markerFile;
+
+    /** Advanced by the writing thread, once the previous record and its payloads are written. */
+    private volatile long next;
+
+    /** Modified under the lock of {@link #marker}. */
+    private volatile long fsynced;
 
     private Journal(PageFile file, Superblock superblock, Position end) {
         this.file = file;
@@ -78,11 +95,13 @@ final class Journal {
     /**
      * Finds the journal's end, and replays the records that the index may lack.
      *
+     * @param markerPage what {@link #keepMarkerIn}'s file holds; may be empty
      * @throws WireFormatException if it is corrupt in a way that a power loss cannot cause
      */
-    static Journal open(PageFile file, long tag, Index index) throws IOException {
+    static Journal open(PageFile file, byte[] markerPage, long tag, Index index)
+            throws IOException {
         Superblock superblock = begin(file, tag);
-        Recovery recovery = new Recovery(file, superblock);
+        Recovery recovery = new Recovery(file, superblock, markerPage);
         Position end = recovery.end();
         recovery.replay(end, index);
         // Make whatever the previous process left in the page cache durable.
@@ -122,9 +141,18 @@ final class Journal {
      * @param kind {@link JournalRecord#COMMIT} or {@link JournalRecord#DROP}
      * @param written repeated: first page, count, checksums
      * @param freed repeated: first page, count
+     * @param writes the payloads that are still to be written; the record is added to them
+     * @param isDirect whether to bypass the page cache
      * @return its sequence number
      */
-    synchronized long append(int kind, Ints written, Ints freed, byte[] batch) throws IOException {
+    long append(
+            int kind,
+            Ints written,
+            Ints freed,
+            byte[] batch,
+            List<PageWrite> writes,
+            boolean isDirect)
+            throws IOException {
         long bytes = JournalRecord.bytesOf(written.size(), freed.size(), batch.length);
         Check.invariant(
                 bytes <= recordBytesMax() && fits(bytes),
@@ -133,55 +161,94 @@ final class Journal {
                 ringPages,
                 used());
         int pages = JournalRecord.pagesOf(bytes);
-        if (pages > ringPages - head) {
-            write(JournalRecord.WRAP, new Ints(), new Ints(), new byte[0]);
-            head = 0;
+        if (!isDirect) {
+            file.write(writes);
+            writes.clear();
         }
-        long sequence = write(kind, written, freed, batch);
-        head = head + pages == ringPages ? 0 : head + pages;
-        return sequence;
+        writingHead.lock();
+        try {
+            if (pages > ringPages - head) {
+                file.write(
+                        List.of(encode(JournalRecord.WRAP, new Ints(), new Ints(), new byte[0])));
+                advance(0);
+            }
+            writes.add(encode(kind, written, freed, batch));
+            if (isDirect) {
+                file.writeDirect(writes);
+            } else {
+                file.write(writes);
+            }
+            return advance(head + pages == ringPages ? 0 : head + pages);
+        } finally {
+            writingHead.unlock();
+        }
     }
 
-    private long write(int kind, Ints written, Ints freed, byte[] batch) throws IOException {
+    private PageWrite encode(int kind, Ints written, Ints freed, byte[] batch) {
         long bytes = JournalRecord.bytesOf(written.size(), freed.size(), batch.length);
         int pageBytes = JournalRecord.pagesOf(bytes) * PageFile.PAGE_BYTES;
         if (record.capacity() < pageBytes) {
-            record = ByteBuffer.allocateDirect(pageBytes);
+            record = PageWrite.allocate(pageBytes);
         }
         record.clear().position(JournalRecord.HEADER_BYTES);
         written.putTo(record);
         freed.putTo(record);
         record.put(batch);
-        record.put(new byte[pageBytes - record.position()]).flip();
+        record.put(PADDING, 0, pageBytes - record.position()).flip();
         JournalRecord.encodeHeader(
                 record, kind, tag, next, run, fsynced, written.size(), freed.size(), batch.length);
-        file.write(Superblock.COUNT + (long) head, record);
-        return next++;
+        return new PageWrite(Superblock.COUNT + (long) head, record);
     }
 
-    synchronized boolean isAllFsynced() {
+    /** Moves past the record that was just written, and returns its sequence number. */
+    private long advance(int newHead) {
+        long sequence = next;
+        head = newHead;
+        next = sequence + 1;
+        return sequence;
+    }
+
+    boolean isAllFsynced() {
         return fsynced == next - 1;
+    }
+
+    /**
+     * Writes later markers to the first page of another file, so that the ring has no dirty page in
+     * the way of the next direct write. That page is written now, to allocate it.
+     */
+    void keepMarkerIn(PageFile other) throws IOException {
+        writeMarker(0, other, 0);
+        markerFile = other;
     }
 
     /** Syncs the file and leaves a {@link SyncMarker}; {@link #fits} keeps a page free for it. */
     void fsync() throws IOException {
-        long written = lastWritten();
+        long written = next - 1;
         file.fsync();
-        onFsynced(written);
+        PageFile other = markerFile;
+        if (other != null) {
+            writeMarker(written, other, 0);
+            return;
+        }
+        writingHead.lock();
+        try {
+            writeMarker(written, file, Superblock.COUNT + (long) head);
+        } finally {
+            writingHead.unlock();
+        }
     }
 
-    private synchronized long lastWritten() {
-        return next - 1;
-    }
-
-    private synchronized void onFsynced(long sequence) throws IOException {
-        fsynced = Math.max(fsynced, sequence);
-        new SyncMarker(run, fsynced).encode(marker.clear(), tag);
-        file.write(Superblock.COUNT + (long) head, marker);
+    private void writeMarker(long synced, PageFile target, long page) throws IOException {
+        synchronized (marker) {
+            long newest = Math.max(fsynced, synced);
+            fsynced = newest;
+            new SyncMarker(run, newest).encode(marker.clear(), tag);
+            target.write(page, marker);
+        }
     }
 
     /** Returns the last fsynced record. */
-    synchronized long fsynced() {
+    long fsynced() {
         return fsynced;
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.chunkstore.journal;
 import io.ashlar.common.Sizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * A file of 4096-byte pages. Each page write is atomic, but writes reach the disk in any order
@@ -13,6 +14,21 @@ public interface PageFile extends AutoCloseable {
 
     /** Writes the buffer's remaining bytes, which must be whole pages. */
     void write(long page, ByteBuffer data) throws IOException;
+
+    /** Writes extents that do not overlap, one after the other. */
+    default void write(List<PageWrite> writes) throws IOException {
+        for (PageWrite write : writes) {
+            write(write.page(), write.data());
+        }
+    }
+
+    /**
+     * Writes extents that do not overlap: concurrently and past the page cache, where that is
+     * possible. Only one thread may call it.
+     */
+    default void writeDirect(List<PageWrite> writes) throws IOException {
+        write(writes);
+    }
 
     /** Fills the buffer. Pages beyond the end of the file read as zeros. */
     void read(long page, ByteBuffer into) throws IOException;

@@ -129,8 +129,9 @@ public final class PageReader implements AutoCloseable {
                     extent.count * PageFile.PAGE_BYTES);
             slot += extent.count;
         }
-        while (inFlightCount > 0) {
-            current.submitAndWait(1, this::onCompletion);
+        // Cached pages complete at once. After that, waiting for half of the rest saves wake-ups.
+        for (int awaited = 1; inFlightCount > 0; awaited = Math.ceilDiv(inFlightCount, 2)) {
+            current.submitAndWait(awaited, this::onCompletion);
             afterCompletions.run();
         }
     }

@@ -4,6 +4,8 @@ import io.ashlar.common.Check;
 import io.ashlar.common.WireFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -38,8 +40,8 @@ public final class PayloadStore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PayloadStore.class);
 
-    /** The maximum size of one write of adjacent payloads. */
-    private static final int STAGE_BYTES = 1 << 20;
+    /** The most payload bytes in one submission. */
+    private static final int STAGE_BYTES = 2 << 20;
 
     /** Page numbers have 32 bits: 16 TiB, which is also ext4's maximum file size. */
     private static final long PAGES_MAX = 1L << 32;
@@ -97,6 +99,11 @@ public final class PayloadStore implements AutoCloseable {
             this.isSwept = isSwept;
             this.note = note;
         }
+
+        /** Returns the sequence number of the first record after the checkpoint. */
+        public long sequence() {
+            return position.sequence();
+        }
     }
 
     private final PageFile file;
@@ -119,11 +126,17 @@ public final class PayloadStore implements AutoCloseable {
 
     private final ReaderEpochs readers = new ReaderEpochs();
 
-    private final ByteBuffer stage =
-            ByteBuffer.allocateDirect(STAGE_BYTES + PageFile.PAGE_BYTES)
-                    .alignedSlice(PageFile.PAGE_BYTES)
-                    .slice(0, STAGE_BYTES);
-    private long stagedFrom;
+    private @Nullable PageFile markerFile;
+
+    /** Payloads that are not written yet: complete extents, then the one that is growing. */
+    private final ByteBuffer stage = PageWrite.allocate(STAGE_BYTES);
+
+    private final List<PageWrite> staged = new ArrayList<>();
+    private int extentAt;
+    private long extentPage;
+
+    /** Whether the current commit bypasses the page cache. */
+    private boolean isDirect;
 
     /** The current commit's page lists, in the format of its record. */
     private final Ints written = new Ints();
@@ -208,17 +221,24 @@ public final class PayloadStore implements AutoCloseable {
      * count as free until {@link #markTaken} is called for them.
      *
      * @param mapFile the {@link PageMap}'s file; may be empty
+     * @param markerPage what the file of {@link #keepMarkerIn} holds; may be empty
      * @throws WireFormatException if the journal is corrupt in a way that a power loss cannot cause
      */
     public static PayloadStore open(
-            PageFile file, PageFile mapFile, long tag, SpaceCheck space, Index index)
+            PageFile file,
+            PageFile mapFile,
+            byte[] markerPage,
+            long tag,
+            SpaceCheck space,
+            Index index)
             throws IOException {
-        return open(file, mapFile, PageMap.LOG_PAGES, tag, space, index);
+        return open(file, mapFile, markerPage, PageMap.LOG_PAGES, tag, space, index);
     }
 
     static PayloadStore open(
             PageFile blocks,
             PageFile mapFile,
+            byte[] markerPage,
             int mapLogPages,
             long tag,
             SpaceCheck space,
@@ -240,6 +260,7 @@ public final class PayloadStore implements AutoCloseable {
         Journal journal =
                 Journal.open(
                         file,
+                        markerPage,
                         tag,
                         record -> {
                             if (record.batch().length > 0) {
@@ -314,10 +335,25 @@ public final class PayloadStore implements AutoCloseable {
         pages = free.pages();
     }
 
+    /**
+     * Moves the {@link SyncMarker} to a file, which this store then owns, and so enables {@link
+     * #bypassCache}. Call it once, between commits.
+     */
+    public void keepMarkerIn(PageFile other) throws IOException {
+        try {
+            journal.keepMarkerIn(other);
+        } catch (IOException e) {
+            other.close();
+            throw e;
+        }
+        markerFile = other;
+    }
+
     // ---- commits
 
     /** Starts a commit, first reclaiming the pages that no reader can access. */
     public void begin() {
+        isDirect = false;
         collect(DROPPED_REGIONS_MAX);
         for (Long region = released.poll(); region != null; region = released.poll()) {
             free.onReleased(region);
@@ -328,6 +364,14 @@ public final class PayloadStore implements AutoCloseable {
             emptied.add(region);
         }
         pages = free.pages();
+    }
+
+    /**
+     * Makes the current commit one submission of direct writes, if possible. That is cheaper if it
+     * is large, or is going to be fsynced anyway.
+     */
+    public void bypassCache() {
+        isDirect = markerFile != null;
     }
 
     /** Ensures that this many blocks can be written. Returns false if there is no space. */
@@ -366,10 +410,19 @@ public final class PayloadStore implements AutoCloseable {
 
     private int write(long page, byte[] data, int offset, int checksum) throws IOException {
         referenced.incrementAndGet();
-        boolean isAdjacent = stage.position() > 0 && page == stagedFrom + stagedPages();
-        if (!isAdjacent || !stage.hasRemaining()) {
-            writeStage();
-            stagedFrom = page;
+        if (!stage.hasRemaining()) {
+            endExtent();
+            if (isDirect) {
+                file.writeDirect(staged);
+            } else {
+                file.write(staged);
+            }
+            clearStage();
+        }
+        if (stage.position() == extentAt
+                || page != extentPage + (stage.position() - extentAt) / PageFile.PAGE_BYTES) {
+            endExtent();
+            extentPage = page;
         }
         stage.put(data, offset, PageFile.PAGE_BYTES);
         if (written.size() > 0
@@ -386,15 +439,18 @@ public final class PayloadStore implements AutoCloseable {
         return (int) page;
     }
 
-    private int stagedPages() {
-        return stage.position() / PageFile.PAGE_BYTES;
+    private void endExtent() {
+        if (stage.position() > extentAt) {
+            staged.add(
+                    new PageWrite(extentPage, stage.slice(extentAt, stage.position() - extentAt)));
+            extentAt = stage.position();
+        }
     }
 
-    private void writeStage() throws IOException {
-        if (stage.position() > 0) {
-            file.write(stagedFrom, stage.flip());
-            stage.clear();
-        }
+    private void clearStage() {
+        staged.clear();
+        stage.clear();
+        extentAt = 0;
     }
 
     /** Frees a page that the index referenced, or that this commit wrote. */
@@ -461,9 +517,10 @@ public final class PayloadStore implements AutoCloseable {
     }
 
     private void commit(int kind, byte[] batch) throws IOException {
-        writeStage();
+        endExtent();
         pages = free.pages();
-        long sequence = journal.append(kind, written, freed, batch);
+        long sequence = journal.append(kind, written, freed, batch, staged, isDirect);
+        clearStage();
         changes.addCommit(written.toArray(), freed.toArray());
         if (freed.size() > 0) {
             pending.add(sequence, freed.toArray());
@@ -619,6 +676,9 @@ public final class PayloadStore implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (markerFile != null) {
+            markerFile.close();
+        }
         mapFile.close();
         file.close();
     }

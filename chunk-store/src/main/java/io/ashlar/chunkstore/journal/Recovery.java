@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Recovery {
     private final PageFile file;
     private final Superblock superblock;
+    private final byte[] markerPage;
     private final ByteBuffer page = ByteBuffer.allocateDirect(PageFile.PAGE_BYTES);
 
     /** The records that a power loss may have torn, in order. */
@@ -30,7 +32,8 @@ final class Recovery {
 
     private record Unsynced(Journal.Position position, int[] written, int[] freed) {}
 
-    Recovery(PageFile file, Superblock superblock) {
+    Recovery(PageFile file, Superblock superblock, byte[] markerPage) {
+        this.markerPage = Arrays.copyOf(markerPage, PageFile.PAGE_BYTES);
         this.file = file;
         this.superblock = superblock;
     }
@@ -126,27 +129,34 @@ final class Recovery {
         return header.sequence() <= superblock.former() || header.run() == superblock.run();
     }
 
-    /** The last record that the superblock, or any page of the ring, says was synced. */
+    /** The last record that the superblock, the marker or any page of the ring says was synced. */
     private long lastFsynced() throws IOException {
-        long fsynced = superblock.former();
+        long fsynced =
+                Math.max(
+                        superblock.former(),
+                        fsyncedBy(
+                                SyncMarker.decode(ByteBuffer.wrap(markerPage), superblock.tag())));
         for (int ringPage = 0; ringPage < superblock.ringPages(); ringPage++) {
             JournalRecord.Header header = header(ringPage);
             SyncMarker marker =
                     header == null
                             ? SyncMarker.decode(page, superblock.tag())
                             : new SyncMarker(header.run(), header.fsynced());
-            if (marker != null && marker.run() > superblock.run()) {
-                throw new WireFormatException(
-                        "the newer superblock is damaged: the journal has records of run "
-                                + marker.run()
-                                + ", and the intact superblock is of run "
-                                + superblock.run());
-            }
-            if (marker != null && marker.run() == superblock.run()) {
-                fsynced = Math.max(fsynced, marker.fsynced());
-            }
+            fsynced = Math.max(fsynced, fsyncedBy(marker));
         }
         return fsynced;
+    }
+
+    /** Returns 0 for a marker of an earlier run. */
+    private long fsyncedBy(@Nullable SyncMarker marker) {
+        if (marker != null && marker.run() > superblock.run()) {
+            throw new WireFormatException(
+                    "the newer superblock is damaged: the journal has records of run "
+                            + marker.run()
+                            + ", and the intact superblock is of run "
+                            + superblock.run());
+        }
+        return marker != null && marker.run() == superblock.run() ? marker.fsynced() : 0;
     }
 
     /** Returns the position of the first record with a missing live payload, or null. */

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Records that the journal was synced up to a record. Without it, damage to the last synced commit
  * would look like a torn write, and recovery would undo an acknowledged commit.
  *
- * <p>It is written after each fsync, to the page where the next record will begin, and is not
- * synced itself. The next record replaces it and carries the same information, so it adds no page
- * to any fsync.
+ * <p>It is written after each fsync, and is not synced itself. From device version 5 on it has a
+ * file of its own. Before, it goes to the page where the next record will begin, which replaces it
+ * and carries the same information. Either way it adds no page to any fsync.
  *
  * <pre>
  *  0 magic     4   "ASHS"

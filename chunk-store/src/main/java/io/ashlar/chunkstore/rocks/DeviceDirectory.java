@@ -32,6 +32,9 @@ public final class DeviceDirectory {
     /** The page map. */
     static final String PAGES = "pages";
 
+    /** The sync marker, from device version 5 on. */
+    static final String SYNCED = "synced";
+
     public static final String BACKUPS = "control-state";
 
     /** Present in the root of a new file system. */
@@ -121,9 +124,11 @@ public final class DeviceDirectory {
             for (String name :
                     List.of(
                             DeviceIdentity.FILE,
+                            DeviceIdentity.FILE + ".part",
                             DATABASE,
                             BLOCKS,
                             PAGES,
+                            SYNCED,
                             FlushStamp.FILE,
                             BACKUPS)) {
                 if (Files.exists(directory.resolve(name))) {

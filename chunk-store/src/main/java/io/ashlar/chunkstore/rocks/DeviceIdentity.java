@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param version the format version. In 1 and 2, payloads are in RocksDB; from 3 on they have their
- *     own file; in 4, none remain in the old layout
+ *     own file; in 4, none remain in the old layout; in 5, logs reach RocksDB only at checkpoints
  */
 public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int version) {
     static final String FILE = "ashlar-device";
@@ -42,6 +42,8 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
      * active.
      */
     static final int FORMAT_VERSION = FormatVersion.OLDEST.device();
+
+    static final int JOURNALED_LOGS_VERSION = 5;
 
     private static final int BLOCKS_FILE_VERSION = 3;
     private static final int FILE_BYTES_MAX = 1024;
@@ -78,14 +80,14 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
         List<String> lines = text.lines().toList();
         String first = lines.isEmpty() ? "" : lines.getFirst();
         String version = first.startsWith(FILE + " ") ? first.substring(FILE.length() + 1) : "";
-        if (!version.isEmpty() && !version.matches("[1-" + FORMAT_VERSION + "]")) {
+        if (!version.isEmpty() && !version.matches("[1-" + FormatVersion.NEWEST.device() + "]")) {
             throw new DeviceException(
                     "the device in "
                             + directory
                             + " has format version "
                             + version
                             + " and this software knows versions up to "
-                            + FORMAT_VERSION
+                            + FormatVersion.NEWEST.device()
                             + "; run the software version that wrote it, or format an empty"
                             + " directory");
         }
@@ -142,6 +144,14 @@ public record DeviceIdentity(UUID cluster, DeviceId device, NodeId node, int ver
     /** Whether blocks in the old layout may remain. */
     boolean mayHaveFormerBlocks() {
         return version < FORMAT_VERSION;
+    }
+
+    boolean hasJournaledLogs() {
+        return version >= JOURNALED_LOGS_VERSION;
+    }
+
+    DeviceIdentity withJournaledLogs() {
+        return new DeviceIdentity(cluster, device, node, JOURNALED_LOGS_VERSION);
     }
 
     DeviceIdentity withBlocksFile() {

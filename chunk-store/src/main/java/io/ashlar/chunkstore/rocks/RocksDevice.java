@@ -29,6 +29,7 @@ import io.ashlar.chunkstore.rocks.index.FlushStamp;
 import io.ashlar.chunkstore.rocks.index.GroupRecords;
 import io.ashlar.chunkstore.rocks.index.IndexBacklog;
 import io.ashlar.chunkstore.rocks.index.IndexGate;
+import io.ashlar.chunkstore.rocks.index.JournaledLogs;
 import io.ashlar.chunkstore.rocks.index.LayerBitmaps;
 import io.ashlar.chunkstore.rocks.index.PackedBlocks;
 import io.ashlar.chunkstore.rocks.index.PoolSizes;
@@ -54,6 +55,7 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.Check;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
@@ -61,6 +63,7 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -80,6 +83,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -113,6 +117,7 @@ public final class RocksDevice implements ChunkDevice {
     private final ChunkReader chunks;
     private final PoolSizes sizes = new PoolSizes();
     private final GroupRecords records;
+    private final JournaledLogs logs;
     private final LayerReader layerReader;
     private final SpaceGauge gauge;
     private final Failure failure;
@@ -136,6 +141,7 @@ public final class RocksDevice implements ChunkDevice {
     private RocksDevice(
             DeviceConfig config,
             IntPredicate compressedPools,
+            Supplier<FormatVersion> active,
             DeviceIdentity identity,
             ReserveFile reserve,
             RocksStore store,
@@ -148,15 +154,22 @@ public final class RocksDevice implements ChunkDevice {
         this.failure = new Failure("device " + id + " in " + directory);
         FlushStamp stamp = FlushStamp.verify(directory, store);
         this.gauge = new SpaceGauge(config, () -> usage(file, reserve));
+        this.records =
+                new GroupRecords(
+                        store.db(), store.logFamily(), store.stateFamily(), store.readOptions());
+        this.logs = new JournaledLogs(store, records);
+        file.openForCommits();
         this.payloads =
                 PayloadStore.open(
                         file,
                         pages,
+                        readMarkerPage(directory),
                         WalCheck.tag(id),
                         gauge,
                         batch -> {
                             try {
                                 store.apply(batch);
+                                logs.apply(batch);
                             } catch (RocksDBException e) {
                                 throw new IOException(e);
                             }
@@ -181,7 +194,7 @@ public final class RocksDevice implements ChunkDevice {
         BlockIndex index =
                 new BlockIndex(db, places, readOptions, packed, cacheShare, config.clock());
         IndexGate gate = new IndexGate(payloads);
-        this.records = new GroupRecords(db, store.logFamily(), store.stateFamily(), readOptions);
+
         boolean isReadsFirst = isReadsFirst(config, file);
         this.queue =
                 new DeviceQueue(
@@ -228,18 +241,21 @@ public final class RocksDevice implements ChunkDevice {
                         payloads,
                         dropped,
                         sizes,
+                        logs,
                         config.memtableBytes(),
                         failure);
         this.syncThread = new SyncThread("sync-" + directory.getFileName(), payloads, failure);
         ChunkWriter chunkWriter = new ChunkWriter(payloads, index, packed, sizes, places);
         WriteAdmission admission =
                 new WriteAdmission(payloads, gauge, checkpoints, compressedPools, withGap);
+        DeviceFormat format = new DeviceFormat(config, identity, active, payloads);
         WriteThread writer =
                 new WriteThread(
                         queue,
-                        new WriteThread.Storage(store, payloads, chunkWriter, gate, syncThread),
+                        new WriteThread.Storage(
+                                store, payloads, chunkWriter, gate, syncThread, format),
                         new WriteThread.Index(
-                                index, backlog, records, layerBitmaps, sizes, checkpoints),
+                                index, backlog, records, logs, layerBitmaps, sizes, checkpoints),
                         new WriteThread.Space(admission, gauge, reclaimer, dropped),
                         failure,
                         !isReadsFirst);
@@ -256,8 +272,18 @@ public final class RocksDevice implements ChunkDevice {
                                 queue,
                                 config.clock(),
                                 failure,
-                                () -> identity.withoutFormerBlocks().write(directory))
+                                format::onMigrated)
                         : null;
+    }
+
+    private static byte[] readMarkerPage(Path directory) throws IOException {
+        Path path = directory.resolve(DeviceDirectory.SYNCED);
+        if (!Files.exists(path)) {
+            return new byte[0];
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            return in.readNBytes(PayloadStore.BLOCK_BYTES);
+        }
     }
 
     private static boolean isReadsFirst(DeviceConfig config, DiskFile file) throws IOException {
@@ -319,14 +345,15 @@ public final class RocksDevice implements ChunkDevice {
     }
 
     /** See {@link io.ashlar.chunkstore.RocksChunkDevice#open}. */
-    public static RocksDevice open(DeviceConfig config, IntPredicate compressedPools) {
+    public static RocksDevice open(
+            DeviceConfig config, IntPredicate compressedPools, Supplier<FormatVersion> active) {
         Path directory = config.directory();
         DeviceIdentity identity = DeviceDirectory.check(config);
         try {
             if (!identity.hasBlocksFile()) {
                 identity = Upgrade.run(config, identity);
             }
-            return openUsingReserve(config, compressedPools, identity);
+            return openUsingReserve(config, compressedPools, active, identity);
         } catch (RocksDBException e) {
             throw RocksStore.explained(directory, e);
         } catch (WireFormatException | NoSuchFileException e) {
@@ -355,13 +382,16 @@ public final class RocksDevice implements ChunkDevice {
 
     /** On a full file system, frees the little that RocksDB needs to open and tries again. */
     private static RocksDevice openUsingReserve(
-            DeviceConfig config, IntPredicate compressedPools, DeviceIdentity identity)
+            DeviceConfig config,
+            IntPredicate compressedPools,
+            Supplier<FormatVersion> active,
+            DeviceIdentity identity)
             throws RocksDBException, IOException {
         ReserveFile reserve = new ReserveFile(config);
         boolean isLastAttempt = false;
         while (true) {
             try {
-                return openStore(config, compressedPools, identity, reserve);
+                return openStore(config, compressedPools, active, identity, reserve);
             } catch (RocksDBException | IOException e) {
                 if (isLastAttempt || !NoSpace.isCauseOf(e)) {
                     throw e;
@@ -393,6 +423,7 @@ public final class RocksDevice implements ChunkDevice {
     private static RocksDevice openStore(
             DeviceConfig config,
             IntPredicate compressedPools,
+            Supplier<FormatVersion> active,
             DeviceIdentity identity,
             ReserveFile reserve)
             throws RocksDBException, IOException {
@@ -405,7 +436,7 @@ public final class RocksDevice implements ChunkDevice {
                         DiskFile.openOrCreate(config.directory().resolve(DeviceDirectory.PAGES));
                 try {
                     return new RocksDevice(
-                            config, compressedPools, identity, reserve, store, file, pages);
+                            config, compressedPools, active, identity, reserve, store, file, pages);
                 } catch (RocksDBException | IOException | RuntimeException | Error e) {
                     pages.close();
                     throw e;
@@ -429,7 +460,7 @@ public final class RocksDevice implements ChunkDevice {
     public Set<PgId> groups() {
         return blocking(() -> {
             Set<PgId> groups = new HashSet<>(chunks.groups());
-            groups.addAll(records.groups());
+            groups.addAll(logs.groups());
             return groups;
         });
     }
@@ -443,7 +474,7 @@ public final class RocksDevice implements ChunkDevice {
     public GroupContents load(PgId pg) {
         withGap.remove(pg);
         return blocking(() -> {
-            GroupContents contents = records.load(pg);
+            GroupContents contents = logs.load(pg);
             if (!payloads.isAllFsynced()) {
                 payloads.fsync(); // the caller treats what it loads as durable
             }
@@ -562,7 +593,8 @@ public final class RocksDevice implements ChunkDevice {
                                                 pg,
                                                 layers,
                                                 range,
-                                                answer.through(scratch))));
+                                                answer.through(scratch)),
+                                answer));
         if (!taken) {
             executor.execute(() -> done.accept(failure.readResult()));
         }

@@ -122,7 +122,8 @@ class JournalDamageTest {
         disk.truncate(missing);
 
         PayloadStore store =
-                PayloadStore.open(disk, mapDisk, NumberedStore.TAG, _ -> true, _ -> {});
+                PayloadStore.open(
+                        disk, mapDisk, new byte[0], NumberedStore.TAG, _ -> true, _ -> {});
         assertThat(store.note()).as("the index has to be read").isEmpty();
         assertThatThrownBy(() -> store.markTaken(missing)).isInstanceOf(WireFormatException.class);
     }

@@ -20,7 +20,7 @@ class LargeDropTest {
     private final ForgetfulDisk mapDisk = new ForgetfulDisk();
 
     private PayloadStore open() throws IOException {
-        return PayloadStore.open(disk, mapDisk, TAG, _ -> false, _ -> {});
+        return PayloadStore.open(disk, mapDisk, new byte[0], TAG, _ -> false, _ -> {});
     }
 
     private PayloadStore dropEveryOtherPage(int pages) throws IOException {

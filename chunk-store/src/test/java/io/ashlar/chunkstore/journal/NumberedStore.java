@@ -23,6 +23,7 @@ final class NumberedStore {
                 PayloadStore.open(
                         disk,
                         mapDisk,
+                        new byte[0],
                         TAG,
                         _ -> true,
                         batch -> replayed.add(ByteBuffer.wrap(batch).getInt()));

@@ -82,7 +82,8 @@ class PayloadStoreTest {
 
     private PayloadStore open() throws IOException {
         PayloadStore store =
-                PayloadStore.open(disk, mapDisk, MAP_LOG_PAGES, TAG, _ -> false, this::apply);
+                PayloadStore.open(
+                        disk, mapDisk, new byte[0], MAP_LOG_PAGES, TAG, _ -> false, this::apply);
         int first = Superblock.COUNT + JOURNAL_PAGES;
         BitSet taken = new BitSet();
         memory.forEach(part -> part.values().forEach(entry -> taken.set(entry.page - first)));
@@ -392,7 +393,8 @@ class PayloadStoreTest {
     void emptyRegionsGiveTheirRoomBack() throws IOException {
         pages = FreePages.REGION_PAGES;
         PayloadStore.create(disk, TAG, JOURNAL_PAGES);
-        PayloadStore store = PayloadStore.open(disk, mapDisk, TAG, _ -> true, this::apply);
+        PayloadStore store =
+                PayloadStore.open(disk, mapDisk, new byte[0], TAG, _ -> true, this::apply);
         store.onMarked(NOTE);
         List<Integer> written = new ArrayList<>();
         for (int region = 0; region < 3; region++) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.common.RandomSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -74,13 +75,15 @@ class RecoveryTest {
     @Test
     void replaysPastPunchedPagesInAJournalOfAnEarlierRelease() throws IOException {
         PayloadStore.create(disk, TAG, JOURNAL_PAGES);
-        Journal journal = Journal.open(disk, TAG, _ -> {});
+        Journal journal = Journal.open(disk, new byte[0], TAG, _ -> {});
         Ints punched = new Ints();
         punched.add(FIRST_PAGE);
         punched.add(1);
         punched.add(0x5EED); // the checksum of what was there
-        journal.append(JournalRecord.COMMIT, punched, new Ints(), batch(1));
-        journal.append(JournalRecord.DROP, new Ints(), new Ints(), batch(2));
+        journal.append(
+                JournalRecord.COMMIT, punched, new Ints(), batch(1), new ArrayList<>(), false);
+        journal.append(
+                JournalRecord.DROP, new Ints(), new Ints(), batch(2), new ArrayList<>(), false);
         disk.fsync();
 
         assertThat(replayed()).containsExactly(1, 2);

@@ -89,24 +89,24 @@ public final class FormerDevice implements AutoCloseable {
     }
 
     private void write(StoreOp op, boolean isForced) throws RocksDBException {
-        try (Batch batch = new Batch();
+        Batch batch = new Batch();
+        byte[] mark = WalCheck.mark(WalCheck.tag(id), cachedFrom);
+        batch.logData(mark.length).put(mark);
+        if (cachedFrom == ALL_FORCED && !isForced) {
+            cachedFrom = db.getLatestSequenceNumber() + 1;
+        } else if (isForced) {
+            cachedFrom = ALL_FORCED;
+        }
+        switch (op) {
+            case StoreOp.Append(var pg, _, var entry, var blocks) -> {
+                records.append(batch, pg, entry);
+                put(batch, pg, entry.range(), blocks);
+            }
+            case StoreOp.Copy(var pg, _, var range, var blocks) -> put(batch, pg, range, blocks);
+            default -> throw new AssertionError(op);
+        }
+        try (WriteBatch noted = new WriteBatch(batch.contents());
                 WriteOptions options = new WriteOptions().setSync(isForced)) {
-            WriteBatch noted = batch.rocksBatch();
-            noted.putLogData(WalCheck.mark(WalCheck.tag(id), cachedFrom));
-            if (cachedFrom == ALL_FORCED && !isForced) {
-                cachedFrom = db.getLatestSequenceNumber() + 1;
-            } else if (isForced) {
-                cachedFrom = ALL_FORCED;
-            }
-            switch (op) {
-                case StoreOp.Append(var pg, _, var entry, var blocks) -> {
-                    records.append(batch, pg, entry);
-                    put(batch, pg, entry.range(), blocks);
-                }
-                case StoreOp.Copy(var pg, _, var range, var blocks) ->
-                        put(batch, pg, range, blocks);
-                default -> throw new AssertionError(op);
-            }
             db.write(options, noted);
         }
     }

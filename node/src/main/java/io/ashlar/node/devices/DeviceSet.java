@@ -201,7 +201,8 @@ public final class DeviceSet implements AutoCloseable {
     }
 
     private ChunkDevice openDevice(Path path) {
-        return RocksChunkDevice.open(config(path), pool -> compressedPools.contains(pool));
+        return RocksChunkDevice.open(
+                config(path), pool -> compressedPools.contains(pool), directory::format);
     }
 
     /**

@@ -47,7 +47,7 @@ public final class NodeDirectory implements AutoCloseable {
     private final StateFile devices;
     private final StateFile failures;
     private final StateFile formats;
-    private int format = FormatVersion.BASELINE;
+    private volatile int format = FormatVersion.BASELINE;
 
     private NodeDirectory(Path directory, FileChannel lockChannel) {
         this.directory = directory;
@@ -136,6 +136,11 @@ public final class NodeDirectory implements AutoCloseable {
             }
             format = active;
         }
+    }
+
+    /** The format version that {@link #noteFormat} has made durable. Does not block. */
+    public FormatVersion format() {
+        return FormatVersion.numbered(format);
     }
 
     /** Whether an older build may still be started on this directory, to roll back an upgrade. */

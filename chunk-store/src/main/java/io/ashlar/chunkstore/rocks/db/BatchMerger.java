@@ -1,5 +1,15 @@
 package io.ashlar.chunkstore.rocks.db;
 
+import static io.ashlar.chunkstore.rocks.db.Batch.COUNT_AT;
+import static io.ashlar.chunkstore.rocks.db.Batch.DELETE;
+import static io.ashlar.chunkstore.rocks.db.Batch.DELETE_IN_FAMILY;
+import static io.ashlar.chunkstore.rocks.db.Batch.DELETE_RANGE;
+import static io.ashlar.chunkstore.rocks.db.Batch.DELETE_RANGE_IN_FAMILY;
+import static io.ashlar.chunkstore.rocks.db.Batch.HEADER_BYTES;
+import static io.ashlar.chunkstore.rocks.db.Batch.LOG_DATA;
+import static io.ashlar.chunkstore.rocks.db.Batch.PUT;
+import static io.ashlar.chunkstore.rocks.db.Batch.PUT_IN_FAMILY;
+
 import io.ashlar.common.WireFormatException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,21 +21,8 @@ import java.util.List;
 /**
  * Merges RocksDB write batches into one that has the same effect: the range deletions first, then
  * the last change of each key, in key order. RocksDB inserts that faster than the original batches.
- *
- * <p>A serialized batch has a sequence number of 8 bytes, a little-endian count of 4, and records.
- * A record is a tag, a column family id unless it is the default family, a key, and a value or the
- * end of a range. Ids and lengths are varints. The journal stores this same format.
  */
 public final class BatchMerger {
-    private static final int COUNT_AT = 8;
-    private static final int HEADER_BYTES = 12;
-
-    private static final byte DELETE = 0x0;
-    private static final byte PUT = 0x1;
-    private static final byte DELETE_IN_FAMILY = 0x4;
-    private static final byte PUT_IN_FAMILY = 0x5;
-    private static final byte DELETE_RANGE_IN_FAMILY = 0xE;
-    private static final byte DELETE_RANGE = 0xF;
 
     /** A key within a batch's bytes. */
     private static class Key implements Comparable<Key> {
@@ -84,13 +81,17 @@ public final class BatchMerger {
 
     private void parse(byte[] batch) {
         ByteBuffer in = ByteBuffer.wrap(batch).position(HEADER_BYTES);
+        if (in.hasRemaining() && in.get(HEADER_BYTES) == LOG_DATA) {
+            skipString(in.position(HEADER_BYTES + 1));
+        }
         while (in.hasRemaining()) {
             int from = in.position();
             byte tag = in.get();
             int family =
                     switch (tag) {
                         case DELETE, PUT, DELETE_RANGE -> 0;
-                        case DELETE_IN_FAMILY, PUT_IN_FAMILY, DELETE_RANGE_IN_FAMILY -> varint(in);
+                        case DELETE_IN_FAMILY, PUT_IN_FAMILY, DELETE_RANGE_IN_FAMILY ->
+                                Batch.getVarint(in);
                         default -> throw new WireFormatException("batch record with tag " + tag);
                     };
             int keyFrom = skipString(in);
@@ -109,21 +110,10 @@ public final class BatchMerger {
 
     /** Returns where the string's bytes begin. */
     private static int skipString(ByteBuffer in) {
-        int length = varint(in);
+        int length = Batch.getVarint(in);
         int from = in.position();
         in.position(from + length);
         return from;
-    }
-
-    private static int varint(ByteBuffer in) {
-        int value = 0;
-        for (int shift = 0; ; shift += 7) {
-            byte next = in.get();
-            value |= (next & 0x7F) << shift;
-            if (next >= 0) {
-                return value;
-            }
-        }
     }
 
     private List<Change> effectiveChanges() {

@@ -280,8 +280,7 @@ public final class RocksStore implements AutoCloseable {
 
     /** Writes a batch without a WAL. */
     public void write(Batch batch) throws RocksDBException {
-        db.write(unlogged, batch.rocksBatch());
-        keysWritten.add(batch.rocksBatch().count());
+        apply(batch.contents());
         writing.onWritten(batch.bytes());
     }
 

@@ -33,6 +33,7 @@ public final class Checkpoints {
     private final PayloadStore payloads;
     private final DroppedGroups dropped;
     private final PoolSizes sizes;
+    private final JournaledLogs logs;
     private final Failure failure;
     private final long bytesMax;
     private final ReentrantLock lock = new ReentrantLock();
@@ -60,6 +61,7 @@ public final class Checkpoints {
             PayloadStore payloads,
             DroppedGroups dropped,
             PoolSizes sizes,
+            JournaledLogs logs,
             long bytesMax,
             Failure failure) {
         this.store = store;
@@ -68,6 +70,7 @@ public final class Checkpoints {
         this.payloads = payloads;
         this.dropped = dropped;
         this.sizes = sizes;
+        this.logs = logs;
         this.bytesMax = bytesMax;
         this.failure = failure;
         this.thread = Thread.ofPlatform().name(name).start(this::run);
@@ -108,6 +111,7 @@ public final class Checkpoints {
                 }
                 backlog.apply();
                 PayloadStore.Mark next = payloads.mark(dropped.isSwept(), sizes.encode());
+                logs.save(next.sequence());
                 stamp.beforeFlush();
                 store.beginFlush();
                 bytes = 0;

@@ -103,10 +103,9 @@ public final class FlushStamp {
     /** Puts the next number into the memtables. Call just before a checkpoint's flush begins. */
     void beforeFlush() throws RocksDBException {
         long next = number + 1;
-        try (Batch batch = new Batch()) {
-            batch.put(store.defaultFamily(), KEY, encode(next));
-            store.write(batch);
-        }
+        Batch batch = new Batch();
+        batch.put(store.defaultFamily(), KEY, encode(next));
+        store.write(batch);
         number = next;
     }
 

@@ -5,13 +5,10 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.rocks.db.Batch;
 import io.ashlar.chunkstore.rocks.db.Keys;
 import io.ashlar.chunkstore.rocks.db.Seal;
-import io.ashlar.common.BlockRange;
-import io.ashlar.common.ChunkId;
 import io.ashlar.common.CompareMark;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
-import io.ashlar.common.VolumeId;
 import io.ashlar.common.WireFormatException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -38,8 +36,14 @@ import org.rocksdb.RocksIterator;
  * layout     as a state
  * committed  version 1 = 1, sequence 8, CRC 4
  * </pre>
+ *
+ * <p>From device version 5 on, entries are stored in {@link LogSegment}s, and {@link JournaledLogs}
+ * has the changes since the last checkpoint.
  */
-public final class GroupRecords {
+public final class GroupRecords implements LogWriter {
+    static final Comparator<LogEntry> LOG_ORDER =
+            Comparator.comparingLong(LogEntry::epoch).thenComparingLong(LogEntry::sequence);
+
     private static final byte MARKED_VERSION = 2;
     private static final byte STATE_FIELD = 1;
     private static final byte COMMITTED_FIELD = 2;
@@ -52,7 +56,7 @@ public final class GroupRecords {
     private final ReadOptions readOptions;
 
     private final ByteBuffer entry =
-            ByteBuffer.allocateDirect(
+            ByteBuffer.allocate(
                     Keys.ENTRY_BYTES + ENTRY_BYTES + 1 + LogEntry.MARKS_MAX * CompareMark.BYTES);
 
     /**
@@ -73,24 +77,17 @@ public final class GroupRecords {
         this.readOptions = readOptions;
     }
 
-    public void append(Batch batch, PgId pg, LogEntry added) throws RocksDBException {
+    @Override
+    public void append(Batch batch, PgId pg, LogEntry added) {
         if (added.sequence() <= trimmedThrough.getOrDefault(pg, 0L)) {
             trimmedThrough.put(pg, added.sequence() - 1);
         }
-        BlockRange range = added.range();
         entry.clear();
         Keys.putGroup(entry, pg).putLong(added.sequence()).putLong(added.epoch());
         boolean isMarked = !added.marks().isEmpty();
-        entry.put(isMarked ? MARKED_VERSION : Seal.VERSION)
-                .put((byte) added.kind().code())
-                .putLong(range.chunk().volume().value())
-                .putLong(range.chunk().layer())
-                .putLong(range.chunk().index())
-                .putInt(range.first())
-                .putInt(range.count());
+        LogSegment.putOperation(entry.put(isMarked ? MARKED_VERSION : Seal.VERSION), added);
         if (isMarked) {
-            entry.put((byte) added.marks().size());
-            added.marks().forEach(mark -> mark.encode(entry));
+            LogSegment.putMarks(entry, added);
         }
         entry.putInt(Crc32c.of(entry.duplicate().flip()));
         ByteBuffer key = entry.slice(0, Keys.ENTRY_BYTES);
@@ -98,9 +95,8 @@ public final class GroupRecords {
         batch.put(logFamily, key, entry.slice(Keys.ENTRY_BYTES, valueBytes));
     }
 
-    /** Replaces the entries below a sequence. */
-    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries, long below)
-            throws RocksDBException {
+    @Override
+    public void replaceLog(Batch batch, PgId pg, List<LogEntry> entries, long below) {
         byte[] end =
                 below == Long.MAX_VALUE ? Keys.afterGroup(pg) : Keys.afterEntries(pg, below - 1);
         batch.deleteRange(logFamily, Keys.group(pg), end);
@@ -110,7 +106,8 @@ public final class GroupRecords {
         }
     }
 
-    public void trimLog(Batch batch, PgId pg, long throughSequence) throws RocksDBException {
+    @Override
+    public void trimLog(Batch batch, PgId pg, long throughSequence) {
         long from = trimmedThrough.getOrDefault(pg, 0L);
         if (throughSequence > from) {
             byte[] first = from == 0 ? Keys.group(pg) : Keys.afterEntries(pg, from);
@@ -119,42 +116,49 @@ public final class GroupRecords {
         }
     }
 
-    public void putState(Batch batch, PgId pg, Payload state) throws RocksDBException {
+    public void putState(Batch batch, PgId pg, Payload state) {
         putSealed(batch, Keys.state(pg, STATE_FIELD), state.toByteArray());
     }
 
-    public void putLayout(Batch batch, PgId pg, Payload layout) throws RocksDBException {
+    public void putLayout(Batch batch, PgId pg, Payload layout) {
         putSealed(batch, Keys.state(pg, LAYOUT_FIELD), layout.toByteArray());
     }
 
-    public void putCommitted(Batch batch, PgId pg, long sequence) throws RocksDBException {
+    @Override
+    public void putCommitted(Batch batch, PgId pg, long sequence) {
         byte[] contents = ByteBuffer.allocate(Long.BYTES).putLong(sequence).array();
         putSealed(batch, Keys.state(pg, COMMITTED_FIELD), contents);
     }
 
-    private void putSealed(Batch batch, byte[] key, byte[] contents) throws RocksDBException {
+    private void putSealed(Batch batch, byte[] key, byte[] contents) {
         batch.put(stateFamily, key, Seal.close(key, contents));
     }
 
-    public void drop(Batch batch, PgId pg) throws RocksDBException {
+    @Override
+    public void drop(Batch batch, PgId pg) {
         trimmedThrough.remove(pg);
         batch.deleteRange(logFamily, Keys.group(pg), Keys.afterGroup(pg));
         batch.deleteRange(stateFamily, Keys.group(pg), Keys.afterGroup(pg));
     }
 
-    /** Returns the groups that have a log or state. */
-    public Set<PgId> groups() throws RocksDBException {
+    Set<PgId> groupsWithLog() throws RocksDBException {
+        return groups(logFamily);
+    }
+
+    Set<PgId> groupsWithState() throws RocksDBException {
+        return groups(stateFamily);
+    }
+
+    private Set<PgId> groups(ColumnFamilyHandle family) throws RocksDBException {
         Set<PgId> groups = new HashSet<>();
-        for (ColumnFamilyHandle family : List.of(logFamily, stateFamily)) {
-            try (RocksIterator iterator = db.newIterator(family, readOptions)) {
-                iterator.seekToFirst();
-                while (iterator.isValid()) {
-                    PgId pg = Keys.groupOf(iterator.key());
-                    groups.add(pg);
-                    iterator.seek(Keys.afterGroup(pg));
-                }
-                iterator.status();
+        try (RocksIterator iterator = db.newIterator(family, readOptions)) {
+            iterator.seekToFirst();
+            while (iterator.isValid()) {
+                PgId pg = Keys.groupOf(iterator.key());
+                groups.add(pg);
+                iterator.seek(Keys.afterGroup(pg));
             }
+            iterator.status();
         }
         return groups;
     }
@@ -162,7 +166,7 @@ public final class GroupRecords {
     /** Returns the layout of each group that has one. */
     public Map<PgId, Payload> layouts() throws RocksDBException {
         Map<PgId, Payload> layouts = new HashMap<>();
-        for (PgId pg : groups()) {
+        for (PgId pg : groupsWithState()) {
             byte[] layout = opened(Keys.state(pg, LAYOUT_FIELD));
             if (layout.length > 0) {
                 layouts.put(pg, Payload.of(layout));
@@ -174,8 +178,9 @@ public final class GroupRecords {
     /**
      * @throws WireFormatException if a record is damaged or of another version
      */
-    public GroupContents load(PgId pg) throws RocksDBException {
-        List<LogEntry> log = new ArrayList<>();
+    GroupContents load(PgId pg) throws RocksDBException {
+        TreeSet<LogEntry> log = new TreeSet<>(LOG_ORDER);
+        List<Map.Entry<Long, LogSegment>> segments = new ArrayList<>();
         byte[] group = Keys.group(pg);
         try (RocksIterator iterator = db.newIterator(logFamily, readOptions)) {
             for (iterator.seek(group); iterator.isValid(); iterator.next()) {
@@ -183,18 +188,26 @@ public final class GroupRecords {
                 if (!Keys.isOfGroup(key, group)) {
                     break;
                 }
-                log.add(decodeEntry(key, iterator.value()));
+                if (LogSegment.isKey(key)) {
+                    segments.add(
+                            Map.entry(
+                                    LogSegment.numberOf(key),
+                                    LogSegment.of(key, iterator.value())));
+                } else {
+                    log.add(decodeEntry(key, iterator.value()));
+                }
             }
             iterator.status();
         }
-        log.sort(Comparator.comparingLong(LogEntry::epoch).thenComparingLong(LogEntry::sequence));
+        segments.sort(Map.Entry.comparingByKey());
+        segments.forEach(segment -> segment.getValue().applyTo(log));
         byte[] committed = opened(Keys.state(pg, COMMITTED_FIELD));
         byte[] state = opened(Keys.state(pg, STATE_FIELD));
         if (committed.length != 0 && committed.length != Long.BYTES) {
             throw new WireFormatException("committed point of " + committed.length + " bytes");
         }
         return new GroupContents(
-                log,
+                List.copyOf(log),
                 committed.length == 0 ? 0 : ByteBuffer.wrap(committed).getLong(),
                 Payload.of(state));
     }
@@ -205,24 +218,19 @@ public final class GroupRecords {
                     "log record of " + key.length + " and " + value.length + " bytes");
         }
         Seal.check("log entry", key, value, MARKED_VERSION);
-        ByteBuffer in = ByteBuffer.wrap(value, 1, value.length - 1);
-        LogEntry.Kind kind = LogEntry.Kind.of(in.get());
-        VolumeId volume = new VolumeId(in.getLong());
-        long layer = in.getLong();
-        ChunkId chunk = new ChunkId(volume, layer, in.getLong());
-        BlockRange range = new BlockRange(chunk, in.getInt(), in.getInt());
-        int markCount = value[0] == MARKED_VERSION ? in.get() & 0xff : 0;
-        if (in.remaining() != markCount * CompareMark.BYTES + Seal.CRC_BYTES) {
-            throw new WireFormatException(
-                    "log record of " + value.length + " bytes with " + markCount + " marks");
-        }
-        List<CompareMark> marks = new ArrayList<>(markCount);
-        for (int i = 0; i < markCount; i++) {
-            marks.add(CompareMark.decode(in));
-        }
         ByteBuffer order = ByteBuffer.wrap(key, Keys.GROUP_BYTES, 2 * Long.BYTES);
-        long sequence = order.getLong();
-        return new LogEntry(order.getLong(), sequence, kind, range, marks);
+        ByteBuffer in = ByteBuffer.wrap(value, 1, value.length - 1);
+        LogEntry entry =
+                LogSegment.decode(in, order.getLong(), order.getLong(), value[0] == MARKED_VERSION);
+        if (in.remaining() != Seal.CRC_BYTES) {
+            throw new WireFormatException(
+                    "log record of "
+                            + value.length
+                            + " bytes with "
+                            + entry.marks().size()
+                            + " marks");
+        }
+        return entry;
     }
 
     /** Reads a value written by {@link #putSealed}, or returns an empty array. */

@@ -231,6 +231,7 @@ public final class ChunkWriter {
         if (!payloads.hasRun()) {
             return false;
         }
+        payloads.bypassCache();
         Payload data = move.blocks().data();
         change(
                 key.pg(),

@@ -5,11 +5,15 @@ import io.ashlar.chunkstore.queue.Request;
 import io.ashlar.chunkstore.queue.RequestQueue;
 import io.ashlar.common.Check;
 import io.ashlar.common.Clock;
+import io.ashlar.common.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The blocking queue of a device's threads, ordered by {@link RequestQueue}. Reads and writes are
@@ -20,11 +24,17 @@ public final class DeviceQueue {
     /** A batch of reads ends with the request that reaches this size. */
     private static final long READ_BATCH_BYTES = 512 << 10;
 
+    /** With this much queued, a thread is woken at once. */
+    private static final long PLUGGED_BYTES_MAX = 256 << 10;
+
     private final ReentrantLock lock = new ReentrantLock();
     private final RequestQueue<PendingRead, PendingWrite> requests;
     private final Clock clock;
     private final Kind reads;
     private final Kind writes;
+
+    /** When the last write of a placement group arrived. */
+    private volatile long groupWriteNanos;
 
     /** The state of the reads or of the writes. Guarded by the lock. */
     private final class Kind {
@@ -34,6 +44,11 @@ public final class DeviceQueue {
         final Condition changed = lock.newCondition();
         boolean isClosed;
         boolean isWaking;
+
+        /** The shard that has yet to run {@link #unplug}, if any. */
+        @Nullable Executor plugged;
+
+        final Runnable unplug = this::unplug;
         int waiting;
         long bytes;
         long taken;
@@ -50,7 +65,7 @@ public final class DeviceQueue {
             this.bytesMax = bytesMax;
         }
 
-        void add(Request request, long now) {
+        void add(Request request, Executor executor, long now) {
             Check.invariant(
                     waiting < pendingMax && bytes + request.bytes() <= bytesMax,
                     "%s: %s waiting with %s bytes, limits are %s and %s: credits do not bound them",
@@ -62,7 +77,41 @@ public final class DeviceQueue {
             noteWaits(now);
             waiting++;
             bytes += request.bytes();
-            wake();
+            wakeFor(executor);
+        }
+
+        /**
+         * A request from an event loop wakes a thread only after the loop's queued tasks, so that
+         * their requests share the wake-up and the submission.
+         */
+        @SuppressWarnings("ReferenceEquality") // executors have no other equality
+        private void wakeFor(Executor executor) {
+            if (isWaking || !lock.hasWaiters(changed)) {
+                return;
+            }
+            if (bytes >= PLUGGED_BYTES_MAX
+                    || !(executor instanceof Shard shard && shard.isCurrent())) {
+                wake();
+            } else if (plugged != executor) {
+                try {
+                    executor.execute(unplug);
+                    plugged = executor;
+                } catch (RejectedExecutionException _) {
+                    wake();
+                }
+            }
+        }
+
+        private void unplug() {
+            lock.lock();
+            try {
+                plugged = null;
+                if (waiting > 0) {
+                    wake();
+                }
+            } finally {
+                lock.unlock();
+            }
         }
 
         /** Wakes one thread at a time: it takes a batch, and wakes the next if requests remain. */
@@ -127,6 +176,7 @@ public final class DeviceQueue {
             Clock clock) {
         this.requests = requests;
         this.clock = clock;
+        this.groupWriteNanos = clock.nanos();
         this.reads = new Kind("reads of " + name, pendingMax, bytesMax);
         this.writes = new Kind("writes of " + name, pendingMax, bytesMax);
     }
@@ -136,7 +186,7 @@ public final class DeviceQueue {
         lock.lock();
         try {
             if (!reads.isClosed) {
-                reads.add(read, clock.nanos());
+                reads.add(read, read.answer().executor(), clock.nanos());
                 requests.addRead(read);
             }
             return !reads.isClosed;
@@ -151,8 +201,11 @@ public final class DeviceQueue {
         try {
             if (!writes.isClosed) {
                 long now = clock.nanos();
-                writes.add(write, now);
+                writes.add(write, write.executor(), now);
                 requests.addWrite(write, now);
+                if (write.group() != null) {
+                    groupWriteNanos = now;
+                }
             }
             return !writes.isClosed;
         } finally {
@@ -249,6 +302,11 @@ public final class DeviceQueue {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Returns the time since the last write of a placement group arrived. */
+    long nanosWithoutWrites() {
+        return clock.nanos() - groupWriteNanos;
     }
 
     /** Returns the bytes of queued writes. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the size of its result
  * @param isBatched whether its task only queues page reads, so that it can be batched with others
  * @param task performs the read, and always completes the request
- * @param answer completes a request that was merged with others; used only with a {@code range}
+ * @param answer the recipient; with a {@code range}, it completes a request that was merged
  */
 public record PendingRead(
         @Nullable VolumeId volume,
@@ -46,7 +46,7 @@ public record PendingRead(
     }
 
     /** Creates a request that is batched with others, but not merged with adjacent ones. */
-    public static PendingRead batched(VolumeId volume, int bytes, Task task) {
-        return new PendingRead(volume, null, null, bytes, true, task, Answer.NONE);
+    public static PendingRead batched(VolumeId volume, int bytes, Task task, Answer answer) {
+        return new PendingRead(volume, null, null, bytes, true, task, answer);
     }
 }

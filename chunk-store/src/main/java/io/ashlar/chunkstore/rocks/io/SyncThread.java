@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /**
  * Fsyncs commits and completes their writes, while the write thread prepares the next commits. It
- * is used only while writes are queued: a lone commit is faster without the handoff.
+ * is used only while much data is queued: small commits are cheaper without the handoff.
  *
  * <p>While it is busy, all results pass through it, so that they stay in order. Its methods are for
  * the write thread.

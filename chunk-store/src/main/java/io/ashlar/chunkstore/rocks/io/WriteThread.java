@@ -14,7 +14,9 @@ import io.ashlar.chunkstore.rocks.index.DroppedGroups;
 import io.ashlar.chunkstore.rocks.index.GroupRecords;
 import io.ashlar.chunkstore.rocks.index.IndexBacklog;
 import io.ashlar.chunkstore.rocks.index.IndexGate;
+import io.ashlar.chunkstore.rocks.index.JournaledLogs;
 import io.ashlar.chunkstore.rocks.index.LayerBitmaps;
+import io.ashlar.chunkstore.rocks.index.LogWriter;
 import io.ashlar.chunkstore.rocks.index.PoolSizes;
 import io.ashlar.chunkstore.rocks.io.WriteAdmission.Decision;
 import io.ashlar.chunkstore.rocks.space.SpaceGauge;
@@ -31,12 +33,18 @@ import org.rocksdb.Snapshot;
  * A device's only writer. Writes that arrived while it waited for the disk form one commit:
  * payloads and a journal record, covered by one fsync. The commit is then published to readers and
  * added to the {@link IndexBacklog}, and its callbacks are dispatched in order. The fsync is
- * skipped if all of its writes may be cached. While more writes are queued, the fsync and the
+ * skipped if all of its writes may be cached. While much data is queued, the fsync and the
  * callbacks are left to the {@link SyncThread}; readers may then see a commit before it is durable.
  */
 public final class WriteThread implements Runnable {
     /** The most unsynced data. Beyond it, the next commit is fsynced regardless. */
     private static final long CACHED_BYTES_MAX = 16L << 20;
+
+    /**
+     * The next commit overlaps an fsync only if this much is queued. Smaller writes wait for the
+     * fsync, and so form fewer and larger commits.
+     */
+    private static final long OVERLAP_BYTES_MIN = 256 << 10;
 
     /**
      * A commit accepts no more writes once it has reached {@code 1 / RECORD_PART} of the maximum
@@ -51,6 +59,8 @@ public final class WriteThread implements Runnable {
     private final IndexBacklog backlog;
     private final ChunkWriter chunks;
     private final GroupRecords records;
+    private final JournaledLogs journaledLogs;
+    private final Format format;
     private final LayerBitmaps layerBitmaps;
     private final PoolSizes sizes;
     private final WriteAdmission admission;
@@ -66,8 +76,17 @@ public final class WriteThread implements Runnable {
     private final List<WriteResult> results = new ArrayList<>();
     private long cachedBytes;
 
+    /** Where the current commit's log changes go. */
+    private LogWriter logs;
+
     /** Whether the current commit's fsync is left to the {@link SyncThread}. */
     private boolean isSyncDeferred;
+
+    /** The device's format version. */
+    public interface Format {
+        /** Called before each commit; may raise the version. Once true, it stays true. */
+        boolean hasJournaledLogs() throws IOException;
+    }
 
     /** The components that a commit writes to. */
     public record Storage(
@@ -75,13 +94,15 @@ public final class WriteThread implements Runnable {
             PayloadStore payloads,
             ChunkWriter chunks,
             IndexGate gate,
-            SyncThread syncThread) {}
+            SyncThread syncThread,
+            Format format) {}
 
     /** The index and the other metadata that a commit updates. */
     public record Index(
             BlockIndex blocks,
             IndexBacklog backlog,
             GroupRecords records,
+            JournaledLogs logs,
             LayerBitmaps layerBitmaps,
             PoolSizes sizes,
             Checkpoints checkpoints) {}
@@ -112,6 +133,9 @@ public final class WriteThread implements Runnable {
         this.index = index.blocks();
         this.backlog = index.backlog();
         this.records = index.records();
+        this.journaledLogs = index.logs();
+        this.logs = records;
+        this.format = storage.format();
         this.layerBitmaps = index.layerBitmaps();
         this.sizes = index.sizes();
         this.checkpoints = index.checkpoints();
@@ -127,19 +151,18 @@ public final class WriteThread implements Runnable {
     public void run() {
         List<PendingWrite> group = new ArrayList<>();
         Callbacks callbacks = new Callbacks(failure);
-        try (Batch batch = new Batch()) {
-            while (true) {
-                queue.nextWrites(group);
-                if (group.isEmpty()) {
-                    syncThread.close();
-                    fsyncRemaining();
-                    return;
-                }
-                while (!group.isEmpty()) {
-                    List<PendingWrite> done = group.subList(0, commit(batch, group));
-                    answer(done, callbacks);
-                    done.clear();
-                }
+        Batch batch = new Batch();
+        while (true) {
+            queue.nextWrites(group);
+            if (group.isEmpty()) {
+                syncThread.close();
+                fsyncRemaining();
+                return;
+            }
+            while (!group.isEmpty()) {
+                List<PendingWrite> done = group.subList(0, commit(batch, group));
+                answer(done, callbacks);
+                done.clear();
             }
         }
     }
@@ -173,7 +196,11 @@ public final class WriteThread implements Runnable {
                 batch.clear();
                 layerBitmaps.begin();
                 chunks.begin();
+                logs = format.hasJournaledLogs() ? journaledLogs : records;
                 payloads.begin();
+                if (!isAllCached(group)) {
+                    payloads.bypassCache();
+                }
                 for (PendingWrite write : group) {
                     boolean fits =
                             results.isEmpty()
@@ -225,6 +252,7 @@ public final class WriteThread implements Runnable {
             if (isDrop) {
                 index.publishDrop(group.getFirst().ops().getFirst().pg());
             }
+            journaledLogs.apply(contents);
             backlog.add(contents, index.publish(chunks.changed()));
             if (isDrop || chunks.hasPacked()) {
                 backlog.apply(); // readers take compressed blocks from RocksDB
@@ -238,16 +266,23 @@ public final class WriteThread implements Runnable {
         checkpoints.afterCommit(batch);
     }
 
+    private static boolean isAllCached(List<PendingWrite> group) {
+        for (PendingWrite write : group) {
+            if (!write.cached()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     private void fsyncUnlessCached(List<PendingWrite> group) throws IOException {
-        boolean isCached = true;
         for (PendingWrite write : group) {
             cachedBytes += write.bytes();
-            isCached &= write.cached();
         }
         if (group.getFirst().drops() || gate.requiresFsync()) {
             fsync();
-        } else if (!isCached || cachedBytes > CACHED_BYTES_MAX) {
-            isSyncDeferred = overlaps && (syncThread.isBusy() || queue.writeBytes() > 0);
+        } else if (!isAllCached(group) || cachedBytes > CACHED_BYTES_MAX) {
+            isSyncDeferred = overlaps && queue.writeBytes() >= OVERLAP_BYTES_MIN;
             if (isSyncDeferred) {
                 cachedBytes = 0; // later completions wait for this fsync
             } else {
@@ -314,7 +349,7 @@ public final class WriteThread implements Runnable {
             throws RocksDBException, IOException {
         switch (op) {
             case StoreOp.Append(var pg, var home, var entry, var blocks) -> {
-                records.append(batch, pg, entry);
+                logs.append(batch, pg, entry);
                 apply(batch, home, entry, blocks, mayCompress);
             }
             case StoreOp.Copy(_, var home, var range, var blocks) ->
@@ -329,15 +364,14 @@ public final class WriteThread implements Runnable {
                         batch, home, new BlockRange(chunk, 0, ChunkReader.BLOCKS_MAX), false);
             }
             case StoreOp.PutLayout(var pg, var layout) -> records.putLayout(batch, pg, layout);
-            case StoreOp.Committed(var pg, long sequence) ->
-                    records.putCommitted(batch, pg, sequence);
+            case StoreOp.Committed(var pg, long sequence) -> logs.putCommitted(batch, pg, sequence);
             case StoreOp.ReplaceLog(var pg, var entries, long below) ->
-                    records.replaceLog(batch, pg, entries, below);
-            case StoreOp.TrimLog(var pg, long through) -> records.trimLog(batch, pg, through);
+                    logs.replaceLog(batch, pg, entries, below);
+            case StoreOp.TrimLog(var pg, long through) -> logs.trimLog(batch, pg, through);
             case StoreOp.PutState(var pg, var state) -> records.putState(batch, pg, state);
             case StoreOp.DropGroup(var pg) -> {
                 chunks.drop(batch, pg);
-                records.drop(batch, pg);
+                logs.drop(batch, pg);
                 layerBitmaps.drop(pg);
             }
         }

@@ -46,24 +46,26 @@ class BatchMergerTest {
     }
 
     private byte[] batch(RocksStore store) throws RocksDBException {
-        try (Batch batch = new Batch()) {
-            for (int i = random.nextInt(8); i > 0; i--) {
-                ColumnFamilyHandle family = families(store).get(random.nextInt(3));
-                byte[] key = key();
-                byte[] end = key();
-                int kind = random.nextInt(10);
-                if (kind == 0 && Arrays.compareUnsigned(key, end) < 0) {
-                    batch.deleteRange(family, key, end);
-                } else if (kind == 1) {
-                    batch.delete(family, key);
-                } else {
-                    byte[] value = new byte[random.nextInt(300)];
-                    Arrays.fill(value, (byte) random.nextLong());
-                    batch.put(family, key, value);
-                }
-            }
-            return batch.contents();
+        Batch batch = new Batch();
+        if (random.nextInt(2) == 0) {
+            batch.logData(200).put(new byte[1 + random.nextInt(200)]);
         }
+        for (int i = random.nextInt(8); i > 0; i--) {
+            ColumnFamilyHandle family = families(store).get(random.nextInt(3));
+            byte[] key = key();
+            byte[] end = key();
+            int kind = random.nextInt(10);
+            if (kind == 0 && Arrays.compareUnsigned(key, end) < 0) {
+                batch.deleteRange(family, key, end);
+            } else if (kind == 1) {
+                batch.delete(family, key);
+            } else {
+                byte[] value = new byte[random.nextInt(300)];
+                Arrays.fill(value, (byte) random.nextLong());
+                batch.put(family, key, value);
+            }
+        }
+        return batch.contents();
     }
 
     private static List<String> contents(RocksStore store) {

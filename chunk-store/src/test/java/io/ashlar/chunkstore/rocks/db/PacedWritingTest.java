@@ -78,8 +78,8 @@ final class PacedWritingTest {
         new Random(1).nextBytes(block);
         try (RocksStore store =
                         new RocksStore(config, directory.resolve("db"), true, Optional.empty());
-                Batch batch = new Batch();
                 FlushOptions flush = new FlushOptions()) {
+            Batch batch = new Batch();
             for (int i = 0; i < 1000; i++) {
                 batch.put(store.dataFamily(), Integer.toString(i).getBytes(), block);
             }
