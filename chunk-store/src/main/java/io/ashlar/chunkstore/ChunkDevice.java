@@ -79,7 +79,7 @@ public interface ChunkDevice extends AutoCloseable {
 
     /**
      * Reads through frozen layers: each block from the newest layer that has it, or zeros.
-     * Meanwhile, the layers may lose only blocks that a newer one of them has.
+     * Meanwhile, the layers may lose only blocks that another of them has.
      *
      * @param layers newest first
      * @param range the blocks; its layer is ignored

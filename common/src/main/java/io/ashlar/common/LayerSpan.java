@@ -1,5 +1,8 @@
 package io.ashlar.common;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Consecutive layers of one volume; a read returns the newest version of each block among them
  * (docs/protocol.md, "Layers"). The contents of a volume, clone or snapshot are a list of spans,
@@ -54,6 +57,38 @@ public record LayerSpan(VolumeId volume, long first, long last, long endChunk, i
     /** Whether the two spans share a layer. */
     public boolean overlaps(LayerSpan other) {
         return volume.equals(other.volume) && first <= other.last && other.first <= last;
+    }
+
+    /**
+     * Returns the layers that only one of two readers has, or that end elsewhere for the other.
+     * Both read the same from a chunk that has no data in these layers.
+     */
+    public static List<LayerSpan> differing(List<LayerSpan> one, List<LayerSpan> other) {
+        List<LayerSpan> differing = new ArrayList<>(without(one, other));
+        differing.addAll(without(other, one));
+        return differing;
+    }
+
+    private static List<LayerSpan> without(List<LayerSpan> spans, List<LayerSpan> others) {
+        List<LayerSpan> left = spans;
+        for (LayerSpan other : others) {
+            left = left.stream().flatMap(span -> span.without(other).stream()).toList();
+        }
+        return left;
+    }
+
+    private List<LayerSpan> without(LayerSpan other) {
+        if (!overlaps(other) || endChunk != other.endChunk || endBlock != other.endBlock) {
+            return List.of(this);
+        }
+        List<LayerSpan> left = new ArrayList<>(2);
+        if (first < other.first) {
+            left.add(new LayerSpan(volume, first, other.first - 1, endChunk, endBlock));
+        }
+        if (last > other.last) {
+            left.add(new LayerSpan(volume, other.last + 1, last, endChunk, endBlock));
+        }
+        return left;
     }
 
     @Override

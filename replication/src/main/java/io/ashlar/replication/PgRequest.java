@@ -73,7 +73,7 @@ public sealed interface PgRequest {
                     new Settle(striping.regroup(pg, chunk.index()), epoch, chunk, mark);
             case Trim(var pg, long epoch, var range) ->
                     new Trim(striping.regroup(pg, range.chunk().index()), epoch, range);
-            case Fence _, Force _ -> this;
+            case Fence _, Force _, ConfirmReclaim _ -> this;
         };
     }
 
@@ -182,6 +182,20 @@ public sealed interface PgRequest {
         public VolumeId volume() {
             return chunk.volume();
         }
+
+        @Override
+        public long accessEpoch() {
+            return 0;
+        }
+    }
+
+    /**
+     * Done if the group has freed every block of the volume that no reader referenced at a log
+     * index; otherwise Busy.
+     */
+    record ConfirmReclaim(PgId pg, VolumeId volume, long index) implements PgRequest {
+        /** The format version that introduced it. */
+        public static final int FORMAT = 2;
 
         @Override
         public long accessEpoch() {

@@ -86,6 +86,12 @@ public record PgRules(Set<Rule> off) {
         RECLAIM_UNSEEN,
         /** Reclaim waits for in-flight reads that may need the block. */
         RECLAIM_AFTER_READS,
+        /** Layers are merged only if every reader sees all of them or none. */
+        MERGE_BOUNDS,
+        /** Spans are joined only after every group has freed the layers between them. */
+        JOIN_CONFIRMED,
+        /** A diff trusts the record of changed chunks only for layers opened in this term. */
+        CHANGES_OF_TERM,
         /** Flattening copies all inherited blocks before the volume drops its parent. */
         FLATTEN_COPIES,
         /** Flattening ends only when the writes that made copies unnecessary are committed. */

@@ -38,6 +38,12 @@ public final class ReplicationCounters {
     /** Blocks of which scrubs found no intact replica. */
     public final LongAdder unrecoverable = new LongAdder();
 
+    /** Chunks whose layers were examined for reclaim, a diff or a space query. */
+    public final LongAdder layerScans = new LongAdder();
+
+    /** Bytes that merges moved to another layer, counting one replica. */
+    public final LongAdder mergedBytes = new LongAdder();
+
     /** Bytes copied to learners. */
     public final LongAdder copiedBytes = new LongAdder();
 

@@ -22,6 +22,7 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.group.shared.LearnShare;
+import io.ashlar.replication.group.shared.MergeTurns;
 import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
 import io.ashlar.replication.group.shared.VolumeChanges;
@@ -127,6 +128,7 @@ public final class ReplicationNode implements BlockGroups {
                         new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
                         new ReconcileBudget(settings.reconcileBytes()),
                         new VolumeChanges.Cache(),
+                        new MergeTurns(),
                         clock.nanos(),
                         fatal);
         this.groups = new LocalGroups(environment, this.devices, shards);

@@ -3,11 +3,13 @@ package io.ashlar.simulation;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.SpanRules;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.state.SpanJoins;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.simulation.check.Violation;
 import io.ashlar.simulation.workload.CloneWorkload;
@@ -217,6 +219,9 @@ final class Convergence {
 
     /** Without snapshots, only the version of each block that the volume reads may remain. */
     void reclaimEverything(long budgetNanos) {
+        if (!cluster.world().runUntil(this::areSpansJoined, budgetNanos)) {
+            throw new Violation("liveness", "spans are not joined: " + describe());
+        }
         cluster.grafter().ifPresent(CloneWorkload::deleteAll);
         cluster.photographer()
                 .ifPresentOrElse(SnapshotWorkload::deleteAll, cluster::freezeForAMoment);
@@ -224,6 +229,14 @@ final class Convergence {
             throw new Violation(
                     "space", "unreferenced blocks remain: " + unreclaimed() + describe());
         }
+    }
+
+    private boolean areSpansJoined() {
+        ControlState newest = cluster.log().newest();
+        return newest.volumes().values().stream()
+                .filter(volume -> SpanRules.mayJoin(newest, volume))
+                .allMatch(volume ->
+                        SpanJoins.expected(volume.id(), newest.readersOf(volume.id())).isEmpty());
     }
 
     /** The chunks of the first replica that has unreferenced blocks; empty if none has. */

@@ -8,6 +8,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.iscsi.session.TargetContext;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
@@ -64,6 +65,11 @@ public interface NodeProgram {
          * Whether the process would answer a read of the group from its own store at this instant.
          */
         boolean holdsFullLease(PgId pg);
+
+        /** The groups' counters; empty for a program without production groups. */
+        default Optional<ReplicationCounters> counters() {
+            return Optional.empty();
+        }
 
         /**
          * The device from which the process would serve a local read of the group now, as a

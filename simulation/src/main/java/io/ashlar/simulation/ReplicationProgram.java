@@ -10,6 +10,7 @@ import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.replication.BlockGroups;
 import io.ashlar.replication.PgRules;
+import io.ashlar.replication.ReplicationCounters;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.replication.ReplicationSettings;
 import io.ashlar.replication.ScrubSettings;
@@ -170,6 +171,11 @@ public final class ReplicationProgram implements NodeProgram {
             @Override
             public BlockGroups groups() {
                 return node;
+            }
+
+            @Override
+            public Optional<ReplicationCounters> counters() {
+                return Optional.of(node.counters());
             }
 
             @Override

@@ -317,7 +317,8 @@ final class OneCopyProgram implements NodeProgram {
                         PgRequest.Settle _,
                         PgRequest.ReadSnapshot _,
                         PgRequest.ListChanges _,
-                        PgRequest.ListOwn _ ->
+                        PgRequest.ListOwn _,
+                        PgRequest.ConfirmReclaim _ ->
                         throw new IllegalStateException("this program only reads and writes");
                 case PgRequest.Trim trim ->
                         append(

@@ -160,7 +160,7 @@ final class FakeStorage {
             }
             case PgRequest.Settle _, PgRequest.Force _ -> PgReply.DONE;
             case PgRequest.ReadSnapshot read -> readSnapshot(read);
-            case PgRequest.ListChanges _, PgRequest.ListOwn _ ->
+            case PgRequest.ListChanges _, PgRequest.ListOwn _, PgRequest.ConfirmReclaim _ ->
                     throw new AssertionError("no owner asks " + request);
             case PgRequest.Trim trim -> {
                 Arrays.fill(

@@ -6,8 +6,10 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.common.crypt.CopyPointKey;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -147,13 +149,17 @@ public record VolumeLayers(
                 Collections.unmodifiableSortedMap(points));
     }
 
-    /** The volumes with a span below its own layers or those of a snapshot; may include itself. */
+    /** The spans below its own layers, or below those of a snapshot or copy point. */
+    public Set<LayerSpan> inheritedSpans() {
+        Set<LayerSpan> spans = new HashSet<>(below);
+        readable().forEach(snapshot -> spans.addAll(snapshot.below()));
+        return spans;
+    }
+
+    /** The volumes that own the {@link #inheritedSpans}; may include this one. */
     public SortedSet<VolumeId> sources() {
         SortedSet<VolumeId> sources = new TreeSet<>();
-        below.forEach(span -> sources.add(span.volume()));
-        for (SnapshotRecord snapshot : readable()) {
-            snapshot.below().forEach(span -> sources.add(span.volume()));
-        }
+        inheritedSpans().forEach(span -> sources.add(span.volume()));
         return sources;
     }
 

@@ -95,6 +95,14 @@ public final class Metrics implements AutoCloseable {
         counter("ashlar.groups.stale", groups.stale, "messages of an older group epoch");
         counter("ashlar.groups.corrupt.blocks", groups.corrupt, "blocks found corrupt");
         counter("ashlar.groups.repaired.blocks", groups.repaired, "of these, repaired");
+        counter(
+                "ashlar.groups.examined.chunks",
+                groups.layerScans,
+                "chunks examined for reclaim, diffs and space queries");
+        counter(
+                "ashlar.groups.merged.bytes",
+                groups.mergedBytes,
+                "bytes moved by merges of layers");
         counter("ashlar.groups.scrubbed.bytes", groups.scrubbedBytes, "bytes compared by scrubs");
         counter(
                 "ashlar.groups.inconsistent.blocks",

@@ -2,6 +2,7 @@ package io.ashlar.replication.wire;
 
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.CompareMark;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
@@ -77,6 +78,10 @@ public sealed interface RequestMessage extends PeerMessage {
                     Codec.writeChunk(out, list.chunk());
                     out.writeInt(list.count());
                 }
+                case PgRequest.ConfirmReclaim confirm -> {
+                    out.writeByte(CONFIRM_RECLAIM);
+                    out.writeLong(confirm.volume().value()).writeLong(confirm.index());
+                }
                 case PgRequest.Trim trim -> {
                     out.writeByte(TRIM);
                     Codec.writeRange(out, trim.range());
@@ -103,6 +108,13 @@ public sealed interface RequestMessage extends PeerMessage {
                     out.writeLong(force.volume().value());
                 }
             }
+        }
+
+        @Override
+        public int wireVersion() {
+            return request instanceof PgRequest.ConfirmReclaim
+                    ? FormatVersion.numbered(PgRequest.ConfirmReclaim.FORMAT).wire()
+                    : RequestMessage.super.wireVersion();
         }
 
         /** The primary verifies write data against its own checksums. */
@@ -156,6 +168,8 @@ public sealed interface RequestMessage extends PeerMessage {
                         }
                         case LIST_OWN ->
                                 new PgRequest.ListOwn(pg, Codec.readChunk(in), readChunkCount(in));
+                        case CONFIRM_RECLAIM ->
+                                new PgRequest.ConfirmReclaim(pg, readVolume(in), Wire.readLong(in));
                         case TRIM -> new PgRequest.Trim(pg, accessEpoch, Codec.readRange(in));
                         case COMPARE_AND_WRITE -> decodeCompare(pg, accessEpoch, in);
                         case SETTLE ->
@@ -327,6 +341,7 @@ public sealed interface RequestMessage extends PeerMessage {
     int LIST_CHANGES = 9;
     int LIST_OWN = 10;
     int FORCE = 11;
+    int CONFIRM_RECLAIM = 12;
 
     int NOT_PRIMARY = 0;
     int DONE = 1;

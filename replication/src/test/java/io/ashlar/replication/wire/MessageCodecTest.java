@@ -105,6 +105,8 @@ class MessageCodecTest {
                 new LeaseMessage.Heartbeat(
                         123_456_789L, true, false, true, List.of(new NodeId(2), new NodeId(7))),
                 new LeaseMessage.HeartbeatReply(31, 123_456_789L, 44, 73),
+                new RequestMessage.GroupRequest(
+                        1, 2, 4, new PgRequest.ConfirmReclaim(PG, CHUNK.volume(), 7)),
                 new LatencyMessage.Probe(123_456_789L),
                 new LatencyMessage.ProbeReply(31, 123_456_789L),
                 latencyReport(),

@@ -563,6 +563,18 @@ public final class Mutants {
                             Scenario.GROWING,
                             50),
                     Mutant.of(
+                            "deferred_for_clones",
+                            "a deleted volume is freed although clones read it",
+                            control(ControlFlaw.DELETED_UNDER_CLONES),
+                            Scenario.GRAFTS,
+                            100),
+                    Mutant.of(
+                            "clone_freezes",
+                            "a direct clone sees later writes to its source",
+                            control(ControlFlaw.CLONED_UNFROZEN),
+                            Scenario.GRAFTS,
+                            100),
+                    Mutant.of(
                             "shrunk_ends",
                             "what lay beyond the end of a smaller volume shows when it grows",
                             control(ControlFlaw.SHRUNK_WHOLE),
@@ -616,6 +628,24 @@ public final class Mutants {
                                     Scenario.SLOW_READS,
                                     400)
                             .in(Program.VOLUMES),
+                    Mutant.of(
+                                    PgRules.Rule.MERGE_BOUNDS,
+                                    "layers are merged across a snapshot",
+                                    Scenario.GRAFTS,
+                                    50)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.JOIN_CONFIRMED,
+                                    "spans are joined over a layer that still has data",
+                                    Scenario.GRAFTS,
+                                    200)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.CHANGES_OF_TERM,
+                                    "a diff misses what an earlier primary wrote",
+                                    Scenario.GRAFTS,
+                                    100)
+                            .in(Program.GROUPS),
                     Mutant.of(
                                     PgRules.Rule.FLATTEN_COPIES,
                                     "a clone is cut off from its parent before it has a copy",

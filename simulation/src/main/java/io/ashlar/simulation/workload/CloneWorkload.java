@@ -17,6 +17,7 @@ import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ChunkPage;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.check.Violation;
@@ -28,20 +29,23 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A workload on volumes that no host uses. It writes, discards, snapshots, clones, rolls back,
- * formats, grows, shrinks and deletes, one operation at a time per volume, while faults are
- * injected. An in-memory model therefore gives the expected contents of every volume and snapshot
- * (docs/protocol.md, "Layers").
+ * formats, grows, shrinks, compares and deletes, one operation at a time per volume, while faults
+ * are injected. An in-memory model therefore gives the expected contents of every volume and
+ * snapshot (docs/protocol.md, "Layers").
  */
 public final class CloneWorkload {
     /** The workload's access to the cluster. */
@@ -88,6 +92,9 @@ public final class CloneWorkload {
         long turn;
 
         boolean isBusy;
+
+        /** Whether only its snapshots are left, after a deferred deletion. */
+        boolean isDeleted;
 
         Volume(VolumeId id, long[] values) {
             this.id = id;
@@ -156,8 +163,14 @@ public final class CloneWorkload {
     }
 
     private void choose(Volume volume) {
-        int choice = random.nextInt(100);
-        if (choice < 30) {
+        if (volume.isDeleted) {
+            chooseForDeleted(volume);
+            return;
+        }
+        int choice = random.nextInt(132);
+        if (choice >= 100) {
+            chooseLater(volume, choice - 100);
+        } else if (choice < 30) {
             write(volume, random.nextInt(volume.values.length));
         } else if (choice < 38) {
             discard(volume, random.nextInt(volume.values.length));
@@ -181,6 +194,30 @@ public final class CloneWorkload {
             deleteSnapshot(volume);
         } else {
             delete(volume);
+        }
+    }
+
+    /** The operations that a cluster at format version 1 refuses, and diffs. */
+    private void chooseLater(Volume volume, int choice) {
+        if (choice < 12) {
+            diff(volume);
+        } else if (choice < 21) {
+            deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
+        } else if (choice < 26) {
+            revert(volume);
+        } else if (choice < 29) {
+            cloneDirectly(volume);
+        } else {
+            deferDeletion(volume);
+        }
+        purgeDeleted();
+    }
+
+    private void chooseForDeleted(Volume volume) {
+        switch (random.nextInt(4)) {
+            case 0 -> see(volume, somewhere(volume));
+            case 1 -> graft(volume);
+            default -> deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
         }
     }
 
@@ -245,8 +282,49 @@ public final class CloneWorkload {
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
         if (isApplied(new Command.RollBack(volume.id, before.accessEpoch(), layer, name(), 0))) {
             volume.snapshots.put(before.layer(), volume.values);
-            long[] then = volume.snapshots.getOrDefault(layer, new long[0]);
-            volume.values = Arrays.copyOf(then, Math.max(then.length, volume.values.length));
+            restore(volume, layer);
+        }
+    }
+
+    private void revert(Volume volume) {
+        if (!volume.snapshots.isEmpty()) {
+            long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
+            if (isApplied(new Command.Revert(volume.id, record(volume).accessEpoch(), layer))) {
+                restore(volume, layer);
+            }
+        }
+    }
+
+    private static void restore(Volume volume, long layer) {
+        long[] then = volume.snapshots.getOrDefault(layer, new long[0]);
+        volume.values = Arrays.copyOf(then, Math.max(then.length, volume.values.length));
+    }
+
+    private void cloneDirectly(Volume volume) {
+        ProcessId owner = someProcess();
+        VolumeRecord source = record(volume);
+        if (volumes.size() >= VOLUMES_MAX || owner == null) {
+            return;
+        }
+        addClone(
+                new Command.CreateClone(
+                        name(),
+                        volume.id,
+                        0,
+                        source.accessEpoch(),
+                        source.identity(),
+                        0,
+                        owner,
+                        -1,
+                        false,
+                        new TreeMap<>()),
+                volume.values);
+    }
+
+    private void addClone(Command clone, long[] values) {
+        if (ground.submit(clone) instanceof Outcome.Applied applied) {
+            world.trace("%s becomes %s", clone, applied.value());
+            volumes.add(new Volume(new VolumeId(applied.value()), values.clone()));
         }
     }
 
@@ -264,11 +342,7 @@ public final class CloneWorkload {
         }
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
         long[] values = volume.snapshots.getOrDefault(layer, new long[0]);
-        Command clone = new Command.CloneVolume(name(), volume.id, layer, owner, -1);
-        if (ground.submit(clone) instanceof Outcome.Applied applied) {
-            world.trace("%s becomes %s", clone, applied.value());
-            volumes.add(new Volume(new VolumeId(applied.value()), values.clone()));
-        }
+        addClone(new Command.CloneVolume(name(), volume.id, layer, owner, -1), values);
     }
 
     /**
@@ -280,6 +354,7 @@ public final class CloneWorkload {
                 volumes.stream()
                         .filter(each ->
                                 !each.isBusy
+                                        && !each.isDeleted
                                         && each.doubtful < 0
                                         && !record(each).layers().below().isEmpty()
                                         && shown(each).length == 1)
@@ -343,15 +418,43 @@ public final class CloneWorkload {
     }
 
     private boolean deleteSnapshot(Volume volume) {
+        return deleteSnapshot(volume, Command.DeleteSnapshot::new);
+    }
+
+    private boolean deleteSnapshot(Volume volume, BiFunction<VolumeId, Long, Command> command) {
         if (volume.snapshots.isEmpty()) {
             return false;
         }
         long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
-        boolean isDeleted = isApplied(new Command.DeleteSnapshot(volume.id, layer));
+        boolean isDeleted = isApplied(command.apply(volume.id, layer));
         if (isDeleted) {
             volume.snapshots.remove(layer);
+            forgetIfGone(volume);
         }
         return isDeleted;
+    }
+
+    private void deferDeletion(Volume volume) {
+        if (isApplied(
+                new Command.DeferVolumeDeletion(volume.id, record(volume).accessEpoch(), 0))) {
+            volume.isDeleted = true;
+            forgetIfGone(volume);
+        }
+    }
+
+    private void forgetIfGone(Volume volume) {
+        if (volume.isDeleted && volume.snapshots.isEmpty()) {
+            volumes.remove(volume);
+        }
+    }
+
+    /** Tries to purge every deleted volume; the state machine must refuse those that are needed. */
+    private boolean purgeDeleted() {
+        boolean isAnyPurged = false;
+        for (VolumeRecord each : ground.newest().volumes().values()) {
+            isAnyPurged |= each.isDeleted() && isApplied(new Command.PurgeVolume(each.id(), 0));
+        }
+        return isAnyPurged;
     }
 
     private boolean delete(Volume volume) {
@@ -482,6 +585,42 @@ public final class CloneWorkload {
                 });
     }
 
+    private void diff(Volume volume) {
+        if (volume.snapshots.size() < 2) {
+            take(volume);
+            return;
+        }
+        List<Long> layers = new ArrayList<>(volume.snapshots.keySet());
+        long newer = layers.remove(random.nextInt(layers.size()));
+        long older = random.pick(layers);
+        long[] now = volume.snapshots.getOrDefault(newer, new long[0]);
+        long[] before = Arrays.copyOf(volume.snapshots.getOrDefault(older, now), now.length);
+        int index = random.nextInt(now.length / REGIONS);
+        BitSet differing = new BitSet();
+        for (int i = 0; i < REGIONS; i++) {
+            int at = index * REGIONS + i;
+            differing.set(
+                    i, now[at] != before[at] && now[at] != ANYTHING && before[at] != ANYTHING);
+        }
+        List<Region> regions = Region.ofChunk(volume.id, index);
+        PgRequest request =
+                new PgRequest.ListChanges(
+                        group(record(volume), regions.getFirst()),
+                        new ChunkId(volume.id, newer, index),
+                        1,
+                        Optional.of(new ChunkId(volume.id, older, index)));
+        submit(
+                volume,
+                request,
+                reply -> {
+                    if (reply instanceof PgReply.Done(Payload page, _)) {
+                        DiffCheck.check(request, ChunkPage.decode(page), regions, differing);
+                    } else {
+                        checkReply(request, reply);
+                    }
+                });
+    }
+
     private static void checkReply(PgRequest request, PgReply reply) {
         if (reply instanceof PgReply.Refused || reply instanceof PgReply.Damaged) {
             throw new Violation("answer", request + " got " + reply);
@@ -601,7 +740,7 @@ public final class CloneWorkload {
 
     private List<Place> places(Volume volume) {
         List<Place> places = new ArrayList<>();
-        for (int index = 0; index < volume.values.length; index++) {
+        for (int index = 0; !volume.isDeleted && index < volume.values.length; index++) {
             places.add(new Place(record(volume).layer(), index));
         }
         volume.snapshots.forEach((layer, values) -> {
@@ -631,8 +770,9 @@ public final class CloneWorkload {
         while (!volumes.isEmpty()) {
             boolean isLess = false;
             for (Volume volume : List.copyOf(volumes)) {
-                isLess |= deleteSnapshot(volume) || delete(volume);
+                isLess |= deleteSnapshot(volume) || (!volume.isDeleted && delete(volume));
             }
+            isLess |= purgeDeleted();
             if (!isLess) {
                 throw new Violation("layers", "nothing can be deleted of " + ground.newest());
             }

@@ -212,6 +212,33 @@ public enum ControlFlaw {
         }
     },
 
+    /** A deferred deletion removes a volume without snapshots, although it has clones. */
+    DELETED_UNDER_CLONES {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            Result result = ControlStateMachine.apply(state, index, command);
+            ControlState next = result.state();
+            for (VolumeRecord volume : result.state().volumes().values()) {
+                if (volume.isDeleted() && volume.layers().snapshots().isEmpty()) {
+                    next = next.withoutVolume(volume.id());
+                }
+            }
+            return new Result(next, result.outcome());
+        }
+    },
+
+    /** The source of a direct clone goes on writing to the layer that the clone reads. */
+    CLONED_UNFROZEN {
+        @Override
+        Result apply(ControlState state, long index, Command command) {
+            Result result = ControlStateMachine.apply(state, index, command);
+            return command instanceof Command.CreateClone clone
+                            && state.volumes().get(clone.source()) instanceof VolumeRecord source
+                    ? new Result(result.state().withVolume(source), result.outcome())
+                    : result;
+        }
+    },
+
     /** Data beyond a shrunk volume's end reappears when it grows. */
     SHRUNK_WHOLE {
         @Override

@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.LayerSpan;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes;
@@ -15,6 +16,7 @@ import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.primary.ReadLeases;
 import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.LayerMaps;
 import io.ashlar.replication.group.replica.PartBlocks;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
@@ -24,6 +26,7 @@ import io.ashlar.replication.wire.GroupMessage.ReadLeaseRequest;
 import io.ashlar.replication.wire.GroupMessage.Recall;
 import io.ashlar.replication.wire.GroupMessage.Returned;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * Serves reads from a backup's own store while it holds a read lease from its primary (see {@link
  * ReadLeases}). The backup then has every acknowledged write, so a block without an uncommitted
  * entry contains the last acknowledged write. All other reads are forwarded to the primary: blocks
- * that are being written, are corrupt, or come from an older layer. Owned by the group's shard.
+ * that are being written, are corrupt, or come from an older layer that has no {@link LayerMaps
+ * map} yet. Owned by the group's shard.
  */
 public final class LocalReads {
     /** A read lease is renewed after {@code 1 / RENEWAL_PART} of its duration. */
@@ -136,11 +140,14 @@ public final class LocalReads {
             return;
         }
         attempts.addLast(attempt);
+        List<LayerSpan> beneath = beneath(read);
+        LayerMaps.Route route = replica.layerMaps().route(range, beneath);
+        BlockRange source = route == null ? range : route.source();
         replica.read(
-                range,
+                source,
                 result -> {
                     if (result instanceof ReadResult.Corrupt damage) {
-                        requestRepair(range, damage);
+                        requestRepair(source, damage);
                     }
                     boolean holds =
                             !environment.rules().has(Rule.NEAR_CHECK)
@@ -148,7 +155,12 @@ public final class LocalReads {
                                             && mayRead()
                                             && cipher(read, range) != null
                                             && !isUndecided(range));
-                    Blocks blocks = holds ? completeBlocks(read, result) : null;
+                    Blocks blocks = null;
+                    if (holds && route == null) {
+                        blocks = completeBlocks(read, beneath, result);
+                    } else if (holds && route != null && route.isCurrent()) {
+                        blocks = route.blocks(result);
+                    }
                     attempt.end(
                             blocks == null
                                     ? null
@@ -227,17 +239,24 @@ public final class LocalReads {
     }
 
     /** Returns null if a block is corrupt or must be read from an older layer. */
-    private @Nullable Blocks completeBlocks(PgRequest.Read read, ReadResult result) {
+    private @Nullable Blocks completeBlocks(
+            PgRequest.Read read, List<LayerSpan> beneath, ReadResult result) {
         if (!(result instanceof ReadResult.Ok(Blocks blocks))) {
             return null;
         }
         if (!blocks.hasAbsent()) {
             return blocks;
         }
+        if (beneath.isEmpty()) {
+            return blocks.over(Blocks.zeros(blocks.count()));
+        }
+        replica.layerMaps().onMiss(read.chunk(), beneath);
+        return null;
+    }
+
+    private List<LayerSpan> beneath(PgRequest.Read read) {
         VolumeRecord volume = group.view().volumes().get(read.volume());
-        return volume != null && volume.layers().beneath(volume.id()).isEmpty()
-                ? blocks.over(Blocks.zeros(blocks.count()))
-                : null;
+        return volume == null ? List.of() : volume.layers().beneath(volume.id());
     }
 
     // ---- read leases

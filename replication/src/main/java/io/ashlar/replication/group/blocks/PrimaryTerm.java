@@ -51,11 +51,20 @@ public interface PrimaryTerm {
      */
     void appendContents(BlockRange range, Blocks blocks, @Nullable Consumer<PgReply> reply);
 
+    /** Appends a trim of blocks that another layer now has. Compare marks stay valid. */
+    void appendTrimOfMoved(BlockRange range);
+
     /**
      * Runs the task once all in-flight reads have completed. A read that misses in the newest layer
      * continues in older ones, so blocks overwritten meanwhile must be kept until then.
      */
     void afterReads(Runnable then);
+
+    /**
+     * Runs the task once all entries that were appended so far are committed and fsynced, unless
+     * the term ends first.
+     */
+    void afterCommit(Runnable then);
 
     void send(NodeId to, GroupMessage message);
 }

@@ -1,142 +1,270 @@
 package io.ashlar.replication.group.maintenance;
 
-import io.ashlar.chunkstore.Blocks;
-import io.ashlar.chunkstore.ChunkLayers;
-import io.ashlar.chunkstore.Inspection;
 import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.Crc32c;
-import io.ashlar.common.LayerSpan;
-import io.ashlar.common.Payload;
-import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.replication.PgRules.Rule;
-import io.ashlar.replication.group.blocks.LayerGarbage;
+import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
-import java.util.ArrayDeque;
+import io.ashlar.replication.group.shared.Relayering;
+import io.ashlar.replication.group.shared.VolumeChanges;
 import java.util.BitSet;
-import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees blocks that only deleted snapshots referenced (docs/protocol.md, "Reclaim"). It works chunk
- * by chunk with ordinary log entries, throttled while host I/O is waiting. A volume is scanned at
- * the start of a term, when its layers change, and periodically, since later overwrites can leave
- * further blocks unreferenced. Taking a snapshot creates no garbage and triggers no scan. Owned by
- * the group's shard.
+ * Decides which chunks {@link ChunkReclaim} visits (docs/protocol.md, "Reclaim"): the changed ones
+ * when a volume loses a reader, those that hosts have discarded, and all chunks of layered volumes
+ * at the start of a term and every hour, since overwrites leave garbage too. Owned by the group's
+ * shard.
  */
 public final class Reclaim implements MaintenanceTask {
-    /** Interval between periodic scans of layered volumes. */
     private static final long SCAN_INTERVAL_NANOS = 3_600_000_000_000L;
+
+    /** Discards are collected for this long, so that a chunk is not visited for each. */
+    private static final long DISCARD_DELAY_NANOS = 2_000_000_000L;
+
+    /** With more discarded chunks waiting, their volumes are scanned instead. */
+    private static final int DISCARDED_MAX = 4_096;
+
+    /** The pending visits to one volume. */
+    private static final class Pass {
+        final NavigableSet<Long> indexes = new TreeSet<>();
+        boolean isScan;
+
+        /** The lowest log index of a change whose garbage this pass frees. */
+        long oldestChange = Long.MAX_VALUE;
+
+        /** The number of the last request that added to it. */
+        long request;
+    }
 
     private final PrimaryTerm primary;
     private final GroupContext group;
     private final GroupEnvironment environment;
     private final Replica replica;
-    private final RangeLock gate;
+    private final ChangedChunks changes;
+    private final ChunkReclaim chunks;
+    private final NavigableMap<VolumeId, Pass> due = new TreeMap<>();
 
-    /** Volumes waiting to be scanned. */
-    private final NavigableSet<VolumeId> due = new TreeSet<>();
+    /** Blocks that hosts have discarded, by chunk. */
+    private final NavigableMap<ChunkId, BitSet> discarded = new TreeMap<>();
 
-    private @Nullable VolumeId volume;
+    private boolean isDiscardTimerSet;
+    private boolean areDiscardsDue;
+    private boolean isBusy;
+    private long requests;
+
+    /** The volume of the running pass, or of the last one. */
     private VolumeId last = new VolumeId(Long.MAX_VALUE);
 
-    /** Cached readers of one volume, and the volume table they were computed from. */
-    private List<List<LayerSpan>> readers = List.of();
+    private @Nullable Pass running;
+    private long scannedNanos;
 
-    private @Nullable VolumeId readersOf;
-    private @Nullable SortedMap<VolumeId, VolumeRecord> readersAt;
-    private long begunNanos;
+    /** Whether the scans at the start of the term are requested. */
+    private boolean hasBegun;
+
+    /** The log index of the last view whose changes are requested. */
+    private long seenIndex;
 
     public Reclaim(
             PrimaryTerm primary,
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
-            RangeLock gate) {
+            RangeLock gate,
+            BlockRepair repair) {
         this.primary = primary;
         this.group = group;
         this.environment = environment;
         this.replica = replica;
-        this.gate = gate;
+        this.seenIndex = group.viewIndex();
+        this.changes = new ChangedChunks(group.view(), group.groupCount());
+        this.chunks = new ChunkReclaim(primary, group, environment, replica, gate, repair);
     }
+
+    public ChangedChunks changes() {
+        return changes;
+    }
+
+    /** Whether all blocks are freed that no reader of the volume referenced at this log index. */
+    public boolean isDone(VolumeId volume, long index) {
+        Pass waiting = due.get(volume);
+        return hasBegun
+                && seenIndex >= index
+                && (waiting == null || waiting.oldestChange > index)
+                && (running == null || !last.equals(volume) || running.oldestChange > index);
+    }
+
+    // ---- events
 
     @Override
     public void onServing() {
-        begunNanos = environment.clock().nanos();
-        for (VolumeRecord each : group.view().volumes().values()) {
-            if (isLayered(each)) {
-                due.add(each.id());
+        hasBegun = true;
+        scanAll(0);
+    }
+
+    @Override
+    public void onView(ControlState former) {
+        VolumeChanges seen = group.changesSince(former);
+        seenIndex = group.viewIndex();
+        seen.departed().forEach(chunks::cancel);
+        seen.departed().stream().filter(group::isDeleted).forEach(changes::onDeleted);
+        if (former.recovery().isOpen() && !group.view().recovery().isOpen()) {
+            scanAll(0);
+        }
+        for (Relayering change : seen.relayered()) {
+            NavigableSet<Long> indexes = changes.in(change.layers());
+            if (indexes == null) {
+                request(change.volume(), former.index() + 1).isScan = true;
+            } else if (!indexes.isEmpty()) {
+                request(change.volume(), former.index() + 1).indexes.addAll(indexes);
             }
         }
         next();
     }
 
     @Override
-    public void onView(ControlState former) {
-        if (former.recovery().isOpen() && !group.view().recovery().isOpen()) {
-            onServing();
+    public void onTick(long nowNanos) {
+        if (nowNanos - scannedNanos >= SCAN_INTERVAL_NANOS) {
+            scanAll(Long.MAX_VALUE);
         }
-        due.addAll(group.changesSince(former).relayered());
-        next();
+    }
+
+    /** Must be called for every entry that the primary appends. */
+    public void onAppend(LogEntry entry) {
+        BlockRange range = entry.range();
+        changes.onAppend(range.chunk());
+        if (entry.kind() != LogEntry.Kind.HIDE || !mayFree(range.chunk())) {
+            return;
+        }
+        if (discarded.size() < DISCARDED_MAX || discarded.containsKey(range.chunk())) {
+            discarded
+                    .computeIfAbsent(range.chunk(), _ -> new BitSet())
+                    .set(range.first(), range.end());
+        } else {
+            request(range.chunk().volume(), Long.MAX_VALUE).isScan = true;
+        }
+        if (!isDiscardTimerSet) {
+            isDiscardTimerSet = true;
+            group.shard()
+                    .schedule(
+                            DISCARD_DELAY_NANOS,
+                            () -> {
+                                isDiscardTimerSet = false;
+                                areDiscardsDue = true;
+                                next();
+                            });
+        }
     }
 
     @Override
-    public void onTick(long nowNanos) {
-        if (nowNanos - begunNanos >= SCAN_INTERVAL_NANOS) {
-            onServing();
+    public void close() {
+        chunks.close();
+    }
+
+    /** A discard frees nothing below if a snapshot has all of that. */
+    private boolean mayFree(ChunkId chunk) {
+        VolumeRecord volume = group.view().volumes().get(chunk.volume());
+        if (volume == null || chunk.layer() != volume.layer()) {
+            return false;
         }
+        VolumeLayers layers = volume.layers();
+        return layers.since() < layers.newest()
+                ? layers.readable(layers.newest() - 1) == null
+                : layers.below().stream().anyMatch(span -> span.volume().equals(volume.id()));
+    }
+
+    private void scanAll(long change) {
+        scannedNanos = environment.clock().nanos();
+        for (VolumeRecord each : group.view().volumes().values()) {
+            if (isLayered(each)) {
+                request(each.id(), change).isScan = true;
+            }
+        }
+        next();
+    }
+
+    private Pass request(VolumeId volume, long change) {
+        Pass pass = due.computeIfAbsent(volume, _ -> new Pass());
+        pass.oldestChange = Math.min(pass.oldestChange, change);
+        pass.request = ++requests;
+        return pass;
     }
 
     /**
      * Whether the volume has layers here. A volume that is moving in from another pool is excluded:
      * its layers are laid out for future readers.
      */
-    private boolean isLayered(VolumeRecord volume) {
-        return volume.layer() != ChunkId.FIRST_LAYER && volume.pool() == group.id().pool();
+    private boolean isLayered(@Nullable VolumeRecord volume) {
+        return volume != null
+                && volume.layer() != ChunkId.FIRST_LAYER
+                && volume.pool() == group.id().pool();
     }
 
+    // ---- passes
+
     private void next() {
-        if (group.view().recovery().isOpen()) {
-            return; // the recovered state may not list every reader
+        // A recovered state may not list every reader.
+        if (isBusy || !primary.isServing() || group.view().recovery().isOpen()) {
+            return;
         }
-        while (volume == null && !due.isEmpty() && primary.isServing()) {
+        if (areDiscardsDue) {
+            isBusy = true;
+            freeDiscarded(this::end);
+        }
+        while (!isBusy && !due.isEmpty()) {
             // In turns, so that a volume that keeps changing does not starve the others.
-            VolumeId first = Objects.requireNonNullElse(due.higher(last), due.first());
-            due.remove(first);
-            last = first;
-            VolumeRecord record = group.view().volumes().get(first);
-            if (record != null && isLayered(record)) {
-                volume = first;
-                replica.device()
-                        .chunks(
-                                group.id(),
-                                ChunkId.before(first, 0),
-                                1,
-                                group.shard(),
-                                found -> scan(first, found));
+            VolumeId volume = Objects.requireNonNullElse(due.higherKey(last), due.firstKey());
+            Pass pass = Objects.requireNonNull(due.remove(volume));
+            last = volume;
+            if (isLayered(group.view().volumes().get(volume))) {
+                isBusy = true;
+                running = pass;
+                long begunAt = requests;
+                // The device does not list the blocks of entries that it has not stored yet.
+                primary.afterCommit(() -> begin(volume, pass, begunAt));
             }
+        }
+    }
+
+    private void begin(VolumeId volume, Pass pass, long begunAt) {
+        if (pass.isScan) {
+            replica.device()
+                    .chunks(
+                            group.id(),
+                            ChunkId.before(volume, 0),
+                            1,
+                            group.shard(),
+                            found -> scan(volume, found, begunAt));
+        } else {
+            visitListed(volume, pass.indexes);
         }
     }
 
     /**
      * @param found the group's first chunk of this volume or a later one
+     * @param begunAt the number of the last request before the listing
      */
-    private void scan(VolumeId id, List<ChunkId> found) {
+    private void scan(VolumeId id, List<ChunkId> found, long begunAt) {
         if (found.isEmpty() || !found.getFirst().volume().equals(id)) {
-            (found.isEmpty() ? due.tailSet(id) : due.subSet(id, found.getFirst().volume())).clear();
+            (found.isEmpty() ? due.tailMap(id) : due.subMap(id, found.getFirst().volume()))
+                    .values()
+                    .removeIf(pass -> pass.request <= begunAt);
             end();
             return;
         }
@@ -150,108 +278,48 @@ public final class Reclaim implements MaintenanceTask {
                 .begin();
     }
 
-    private void end() {
-        volume = null;
-        next();
-    }
-
-    private void visit(VolumeId of, long index, Runnable then) {
-        replica.device()
-                .layers(
-                        group.id(),
-                        of,
-                        index,
-                        group.shard(),
-                        chunk -> {
-                            Deque<BlockRange> garbage = garbage(of, index, chunk);
-                            if (garbage.isEmpty()) {
-                                then.run();
-                            } else {
-                                primary.afterReads(() -> trim(garbage, then));
-                            }
-                        });
-    }
-
-    private Deque<BlockRange> garbage(VolumeId of, long index, ChunkLayers chunk) {
-        Deque<BlockRange> ranges = new ArrayDeque<>();
-        VolumeRecord record = group.view().volumes().get(of);
-        if (record == null || !isLayered(record) || !primary.isServing()) {
-            return ranges; // Sweep frees deleted volumes
-        }
-        int blocks = record.chunkBytes() / Sizes.BLOCK_BYTES;
-        LayerGarbage.of(of, index, blocks, chunk, readers(record))
-                .forEach((layer, unseen) -> {
-                    if (layer < record.layer()) {
-                        addRuns(new ChunkId(of, layer, index), unseen, ranges);
-                    }
-                });
-        return ranges;
-    }
-
-    private List<List<LayerSpan>> readers(VolumeRecord record) {
-        if (!environment.rules().has(Rule.RECLAIM_UNSEEN)) {
-            return List.of(record.layers().layers(record.id()));
-        }
-        if (readersAt != group.view().volumes() || !record.id().equals(readersOf)) {
-            readersAt = group.view().volumes();
-            readersOf = record.id();
-            readers = group.view().readersOf(record.id());
-        }
-        return readers;
-    }
-
-    private static void addRuns(ChunkId chunk, BitSet blocks, Deque<BlockRange> ranges) {
-        int piece = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
-        for (int from = blocks.nextSetBit(0); from >= 0; ) {
-            int end = Math.min(blocks.nextClearBit(from), from + piece);
-            ranges.add(new BlockRange(chunk, from, end - from));
-            from = blocks.nextSetBit(end);
-        }
-    }
-
-    private void trim(Deque<BlockRange> ranges, Runnable done) {
-        BlockRange range = ranges.poll();
-        if (range == null || !primary.isServing()) {
-            done.run();
-        } else if (range.chunk().isOfFirstLayer()) {
-            replica.device()
-                    .inspect(
-                            group.id(),
-                            range,
-                            group.shard(),
-                            found -> trim(range, isThere(found), () -> trim(ranges, done)));
+    private void visitListed(VolumeId volume, NavigableSet<Long> indexes) {
+        Long index = indexes.pollFirst();
+        if (index == null) {
+            end();
         } else {
-            trim(range, true, () -> trim(ranges, done));
+            visit(volume, index, () -> visitListed(volume, indexes));
         }
     }
 
-    /** The index does not record which blocks a first layer has, so they are inspected. */
-    private static boolean isThere(Inspection found) {
-        for (int checksum : found.checksums()) {
-            if (checksum != Crc32c.OF_ZERO_BLOCK) {
-                return true;
-            }
-        }
-        return !found.damaged().isEmpty();
+    /** Discards go first, so that a long scan does not delay them. */
+    private void visit(VolumeId volume, long index, Runnable then) {
+        freeDiscarded(() -> chunks.run(volume, index, null, then));
     }
 
-    private void trim(BlockRange range, boolean isThere, Runnable then) {
-        if (!isThere) {
+    private void freeDiscarded(Runnable then) {
+        if (areDiscardsDue) {
+            areDiscardsDue = false;
+            NavigableMap<ChunkId, BitSet> batch = new TreeMap<>(discarded);
+            discarded.clear();
+            primary.afterCommit(() -> freeDiscarded(batch, then));
+        } else {
             then.run();
-            return;
         }
-        long began = environment.clock().nanos();
-        gate.acquire(
-                range,
-                () -> {
-                    if (primary.isServing()) {
-                        primary.append(
-                                LogEntry.Kind.TRIM,
-                                range,
-                                Blocks.checksummed(Payload.EMPTY),
-                                _ -> environment.throttle(group.shard(), began, then));
-                    }
-                    gate.release(range);
-                });
+    }
+
+    private void freeDiscarded(NavigableMap<ChunkId, BitSet> batch, Runnable then) {
+        Map.Entry<ChunkId, BitSet> next = batch.pollFirstEntry();
+        if (next == null) {
+            then.run();
+        } else {
+            ChunkId chunk = next.getKey();
+            chunks.run(
+                    chunk.volume(),
+                    chunk.index(),
+                    next.getValue(),
+                    () -> freeDiscarded(batch, then));
+        }
+    }
+
+    private void end() {
+        isBusy = false;
+        running = null;
+        next();
     }
 }

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans the layer allocation of a volume's chunks for snapshot queries. Reads no data. Owned by the
@@ -41,6 +43,7 @@ final class ChunkScan {
     private final Replica replica;
     private final VolumeRecord volume;
     private final Set<VolumeId> volumes;
+    private final @Nullable NavigableSet<Long> candidates;
     private final ChunkFunction function;
     private final List<ChunkChanges> results = new ArrayList<>();
     private int examined;
@@ -49,6 +52,7 @@ final class ChunkScan {
      * @param volume the volume to scan
      * @param volumes the volumes whose layers are needed: this one, and its ancestors with the same
      *     placement
+     * @param candidates the only chunks that can have a result; null to examine all
      */
     ChunkScan(
             GroupContext group,
@@ -56,12 +60,14 @@ final class ChunkScan {
             Replica replica,
             VolumeRecord volume,
             Set<VolumeId> volumes,
+            @Nullable NavigableSet<Long> candidates,
             ChunkFunction function) {
         this.group = group;
         this.environment = environment;
         this.replica = replica;
         this.volume = volume;
         this.volumes = volumes;
+        this.candidates = candidates;
         this.function = function;
     }
 
@@ -77,11 +83,13 @@ final class ChunkScan {
     }
 
     private void skipUnallocated(long index, long end, int step, Consumer<ChunkPage> done) {
-        nextHeld(
-                index,
-                new ArrayDeque<>(volumes),
-                end,
-                held -> scanFrom(index + Math.ceilDiv(held - index, step) * step, end, step, done));
+        LongConsumer then =
+                held -> scanFrom(index + Math.ceilDiv(held - index, step) * step, end, step, done);
+        if (candidates == null) {
+            nextHeld(index, new ArrayDeque<>(volumes), end, then);
+        } else {
+            then.accept(Math.min(end, Objects.requireNonNullElse(candidates.ceiling(index), end)));
+        }
     }
 
     /**
@@ -114,6 +122,7 @@ final class ChunkScan {
             return;
         }
         long began = environment.clock().nanos();
+        environment.counters().layerScans.increment();
         Map<VolumeId, ChunkLayers> found = new TreeMap<>();
         scanChunk(
                 index,
@@ -124,8 +133,10 @@ final class ChunkScan {
                                 group.shard(),
                                 began,
                                 () -> {
-                                    if (found.values().stream().anyMatch(ChunkScan::isHeld)) {
-                                        examined++;
+                                    boolean isHeld =
+                                            found.values().stream().anyMatch(ChunkScan::isHeld);
+                                    examined += isHeld ? 1 : 0;
+                                    if (isHeld && candidates == null) {
                                         scanFrom(index + step, end, step, done);
                                     } else {
                                         skipUnallocated(index + step, end, step, done);

@@ -27,6 +27,9 @@ final class OwnerRequest {
 
     boolean answered;
 
+    /** Whether a read ignores the layer map, after an attempt by it has failed. */
+    boolean readsAllLayers;
+
     /** Set on admission. */
     BlockCipher cipher = BlockCipher.NONE;
 
@@ -60,6 +63,7 @@ final class OwnerRequest {
             case PgRequest.Trim trim -> trim.range();
             case PgRequest.ListChanges _,
                     PgRequest.ListOwn _,
+                    PgRequest.ConfirmReclaim _,
                     PgRequest.Fence _,
                     PgRequest.Force _ ->
                     null;

@@ -29,6 +29,7 @@ import io.ashlar.replication.group.maintenance.MaintenanceTask;
 import io.ashlar.replication.group.maintenance.Reclaim;
 import io.ashlar.replication.group.maintenance.Scrub;
 import io.ashlar.replication.group.maintenance.ScrubRecord;
+import io.ashlar.replication.group.maintenance.SpanJoining;
 import io.ashlar.replication.group.maintenance.Sweep;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
@@ -116,6 +117,7 @@ public final class Primary implements PrimaryTerm {
     private final Requests requests;
     private final CatchUp catchUps;
     private final Scrub scrub;
+    private final Reclaim reclaim;
     private final List<MaintenanceTask> maintenance;
     private final ReadLeases readLeases;
     private final Reconciliation reconciliation;
@@ -159,12 +161,14 @@ public final class Primary implements PrimaryTerm {
         BlockRepair repair = requests.repair();
         this.catchUps = new CatchUp(this, group, environment, replica, shard, gate, repair);
         this.scrub = new Scrub(this, group, environment, replica, shard, gate, repair, scrubRecord);
+        this.reclaim = new Reclaim(this, group, environment, replica, gate, repair);
         Sweep sweep = new Sweep(this, group, replica, gate);
         this.maintenance =
                 List.of(
                         sweep,
                         scrub,
-                        new Reclaim(this, group, environment, replica, gate),
+                        reclaim,
+                        new SpanJoining(this, group, environment),
                         new Flattening(this, group, environment, replica, gate, requests.seen()),
                         new IncomingVolume(this, group, environment, replica, gate, sweep));
         this.readLeases = new ReadLeases(this, group, environment);
@@ -233,6 +237,18 @@ public final class Primary implements PrimaryTerm {
     @Override
     public void afterReads(Runnable then) {
         requests.afterReads(then);
+    }
+
+    @Override
+    public void afterCommit(Runnable then) {
+        if (!closed) {
+            long sequence = pending.isEmpty() ? 0 : nextSequence - 1;
+            fsync(_ -> requests.afterCommit(sequence, then));
+        }
+    }
+
+    Reclaim reclaim() {
+        return reclaim;
     }
 
     public Requests requests() {
@@ -449,6 +465,11 @@ public final class Primary implements PrimaryTerm {
                 reply);
     }
 
+    @Override
+    public void appendTrimOfMoved(BlockRange range) {
+        append(LogEntry.Kind.TRIM, range, Blocks.checksummed(Payload.EMPTY), marks.of(range), null);
+    }
+
     static LogEntry.Kind kindOf(BlockRange range, Blocks blocks) {
         if (!blocks.data().isZero()) {
             return LogEntry.Kind.WRITE;
@@ -565,6 +586,7 @@ public final class Primary implements PrimaryTerm {
             @Nullable Consumer<PgReply> reply) {
         LogEntry entry = new LogEntry(config.epoch(), nextSequence++, kind, range, holding);
         marks.onAppend(entry);
+        reclaim.onAppend(entry);
         Pending item = new Pending(entry, blocks, cached, reply, environment.clock().nanos());
         pending.addLast(item);
         group.markActive();

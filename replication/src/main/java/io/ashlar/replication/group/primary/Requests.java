@@ -21,10 +21,12 @@ import io.ashlar.replication.group.blocks.LayeredReader;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.blocks.ReadModifyWrite;
 import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.LayerMaps;
 import io.ashlar.replication.group.replica.PartBlocks;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.CopyBudget;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -47,6 +49,8 @@ public final class Requests {
     private record FenceWait(OwnerRequest fence, Set<OwnerRequest> older) {}
 
     private record ReadWait(Runnable then, Set<OwnerRequest> older) {}
+
+    private record CommitWait(long sequence, Runnable then) {}
 
     private final PgId pg;
     private final Primary primary;
@@ -76,6 +80,8 @@ public final class Requests {
     /** Tasks waiting for earlier reads to complete. */
     private final List<ReadWait> readWaits = new ArrayList<>();
 
+    private final ArrayDeque<CommitWait> commitWaits = new ArrayDeque<>();
+
     private List<OwnerRequest> waitingToServe = new ArrayList<>();
     private List<OwnerRequest> waitingForView = new ArrayList<>();
     private List<OwnerRequest> waitingForCommit = new ArrayList<>();
@@ -93,7 +99,7 @@ public final class Requests {
         ReadModifyWrite blocks = new ReadModifyWrite(environment.rules(), gate, seen);
         this.comparisons = new CompareRequests(primary, environment.rules(), blocks);
         this.orWrites = new OrRequests(primary, blocks);
-        this.snapshots = new SnapshotRequests(this, group, environment, replica, seen);
+        this.snapshots = new SnapshotRequests(primary, this, group, environment, replica, seen);
     }
 
     BlockRepair repair() {
@@ -235,6 +241,15 @@ public final class Requests {
         }
     }
 
+    /** Runs the task once the entry with this sequence number is committed. */
+    void afterCommit(long sequence, Runnable then) {
+        if (replica.committed() >= sequence) {
+            then.run();
+        } else {
+            commitWaits.add(new CommitWait(sequence, then));
+        }
+    }
+
     // ---- admission
 
     /**
@@ -282,6 +297,10 @@ public final class Requests {
             snapshots.listChanges(request, list, volume);
             return;
         }
+        if (request.what instanceof PgRequest.ConfirmReclaim confirm) {
+            snapshots.confirmReclaim(request, confirm, volume);
+            return;
+        }
         if (request.what instanceof PgRequest.ListOwn list) {
             snapshots.listOwn(request, list, volume);
             return;
@@ -325,7 +344,10 @@ public final class Requests {
             case PgRequest.Settle settle -> admitCompare(request, settle);
             case PgRequest.Trim trim -> admitTrim(request, trim);
             case PgRequest.Read _ -> read(request);
-            case PgRequest.ReadSnapshot _, PgRequest.ListChanges _, PgRequest.ListOwn _ -> {
+            case PgRequest.ReadSnapshot _,
+                    PgRequest.ListChanges _,
+                    PgRequest.ListOwn _,
+                    PgRequest.ConfirmReclaim _ -> {
                 // dispatched above
             }
             case PgRequest.Fence fence -> admitFence(request, fence);
@@ -625,8 +647,10 @@ public final class Requests {
         reads.add(request);
         boolean leaseBefore = environment.rules().has(Rule.READ_CHECK) || primary.hasLease();
         long beganNanos = environment.clock().nanos();
+        LayerMaps.Route route =
+                request.readsAllLayers ? null : replica.layerMaps().route(range, beneath);
         replica.read(
-                range,
+                route == null ? range : route.source(),
                 result -> {
                     environment
                             .counters()
@@ -649,6 +673,8 @@ public final class Requests {
                             ? !primary.hasLease()
                             : !leaseBefore) {
                         waitingForLease.add(request);
+                    } else if (route != null) {
+                        answerRead(request, range, route, result);
                     } else {
                         answerRead(request, range, beneath, result);
                     }
@@ -656,15 +682,31 @@ public final class Requests {
     }
 
     private void answerRead(
+            OwnerRequest request, BlockRange range, LayerMaps.Route route, ReadResult result) {
+        Blocks blocks = route.isCurrent() ? route.blocks(result) : null;
+        if (blocks == null) {
+            request.readsAllLayers = true;
+            read(request);
+        } else {
+            PgRequest.Read read = (PgRequest.Read) request.what;
+            answerRead(request, range, read.offset(), read.length(), blocks);
+        }
+    }
+
+    private void answerRead(
             OwnerRequest request, BlockRange range, List<LayerSpan> beneath, ReadResult result) {
         PgRequest.Read read = (PgRequest.Read) request.what;
         switch (result) {
-            case ReadResult.Ok(Blocks blocks) ->
-                    seen.complete(
-                            beneath,
-                            range,
-                            blocks,
-                            all -> answerRead(request, range, read.offset(), read.length(), all));
+            case ReadResult.Ok(Blocks blocks) -> {
+                if (!beneath.isEmpty() && blocks.hasAbsent()) {
+                    replica.layerMaps().onMiss(range.chunk(), beneath);
+                }
+                seen.complete(
+                        beneath,
+                        range,
+                        blocks,
+                        all -> answerRead(request, range, read.offset(), read.length(), all));
+            }
             case ReadResult.Corrupt(_, int block, String reason) -> {
                 environment.counters().corrupt.increment();
                 repair.repair(
@@ -710,6 +752,11 @@ public final class Requests {
             read(request);
         }
         repair.onCommit();
+        while (!closed
+                && !commitWaits.isEmpty()
+                && commitWaits.getFirst().sequence() <= replica.committed()) {
+            commitWaits.removeFirst().then().run();
+        }
     }
 
     void onView() {

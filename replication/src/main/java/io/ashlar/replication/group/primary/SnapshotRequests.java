@@ -11,6 +11,8 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.ChunkChanges;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.ChangedChunks;
 import io.ashlar.replication.group.blocks.LayerDiff;
 import io.ashlar.replication.group.blocks.LayerGarbage;
 import io.ashlar.replication.group.blocks.LayeredReader;
@@ -20,7 +22,9 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves snapshot requests at a primary: reads, differences between two snapshots, and blocks
@@ -28,6 +32,7 @@ import java.util.Set;
  */
 final class SnapshotRequests {
     private final PgId pg;
+    private final Primary primary;
     private final Requests requests;
     private final GroupContext group;
     private final GroupEnvironment environment;
@@ -35,12 +40,14 @@ final class SnapshotRequests {
     private final LayeredReader seen;
 
     SnapshotRequests(
+            Primary primary,
             Requests requests,
             GroupContext group,
             GroupEnvironment environment,
             Replica replica,
             LayeredReader seen) {
         this.pg = group.id();
+        this.primary = primary;
         this.requests = requests;
         this.group = group;
         this.environment = environment;
@@ -111,8 +118,31 @@ final class SnapshotRequests {
                         replica,
                         volume,
                         volumes,
+                        since == null ? null : changed(LayerSpan.differing(newer, older)),
                         (index, blocks, found) ->
                                 LayerDiff.compare(index, blocks, newer, older, found)));
+    }
+
+    private @Nullable NavigableSet<Long> changed(List<LayerSpan> layers) {
+        ChangedChunks changes = primary.reclaim().changes();
+        return environment.rules().has(Rule.CHANGES_OF_TERM)
+                ? changes.in(layers)
+                : changes.recordedIn(layers);
+    }
+
+    void confirmReclaim(
+            OwnerRequest request, PgRequest.ConfirmReclaim confirm, VolumeRecord volume) {
+        if (group.viewIndex() < confirm.index()) {
+            requests.awaitView(request);
+        } else if (volume.pool() != pg.pool()) {
+            requests.finish(request, new PgReply.Refused("the volume is in another pool"));
+        } else {
+            requests.finish(
+                    request,
+                    primary.reclaim().isDone(volume.id(), confirm.index())
+                            ? PgReply.DONE
+                            : new PgReply.Busy("reclaim is in progress"));
+        }
     }
 
     void listOwn(OwnerRequest request, PgRequest.ListOwn list, VolumeRecord volume) {
@@ -129,6 +159,7 @@ final class SnapshotRequests {
                         replica,
                         volume,
                         Set.of(id),
+                        null,
                         (index, blocks, found) ->
                                 new ChunkChanges(
                                         index,

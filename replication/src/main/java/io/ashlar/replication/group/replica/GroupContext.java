@@ -22,6 +22,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.VolumeChanges;
+import io.ashlar.replication.group.shared.VolumeReaders;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,6 +101,10 @@ public final class GroupContext {
     /** What has changed in the volumes between an earlier view and this one. */
     public VolumeChanges changesSince(ControlState former) {
         return environment.volumeChanges().between(shard, former, view);
+    }
+
+    public VolumeReaders readersOf(VolumeRecord volume) {
+        return environment.volumeChanges().readersOf(shard, view, volume);
     }
 
     /** Leaves the group because the local replica can no longer be maintained. */

@@ -39,6 +39,7 @@ public final class Replica {
     private final List<LogEntry> log;
     private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
+    private final LayerMaps layerMaps;
     private long committed;
     private long committedStored;
     private @Nullable LearnState learnState;
@@ -58,6 +59,9 @@ public final class Replica {
         this.shard = shard;
         this.logEntriesMax = logEntriesMax;
         this.log = new ArrayList<>();
+        this.layerMaps =
+                new LayerMaps(
+                        pg, device, shard, () -> inFlight.stream().map(InFlight::range).toList());
         if (device.failure().isEmpty()) {
             load();
         } else {
@@ -67,11 +71,16 @@ public final class Replica {
 
     private void load() {
         GroupContents contents = device.load(pg);
+        layerMaps.clear();
         log.clear();
         log.addAll(contents.log());
         committed = contents.committed();
         committedStored = committed;
         learnState = LearnState.decode(contents.state());
+    }
+
+    public LayerMaps layerMaps() {
+        return layerMaps;
     }
 
     public ChunkDevice device() {
@@ -245,6 +254,7 @@ public final class Replica {
         committedStored = 0;
         learnState = null;
         isDropping = true;
+        layerMaps.clear();
         write(
                 null,
                 List.of(new StoreOp.DropGroup(pg)),
@@ -301,6 +311,7 @@ public final class Replica {
         InFlight change = range == null ? null : new InFlight(range);
         if (change != null) {
             inFlight.addLast(change);
+            layerMaps.onWrite(change.range());
         }
         writesOutstanding++;
         cachedWrites += cached ? 1 : 0;

@@ -47,6 +47,7 @@ public record GroupEnvironment(
         LearnShare learnShare,
         ReconcileBudget reconciles,
         VolumeChanges.Cache volumeChanges,
+        MergeTurns merges,
         long startedNanos,
         Consumer<String> fatal) {
     /**

@@ -1,5 +1,7 @@
 package io.ashlar.replication.group.shared;
 
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.LayerSpan;
 import io.ashlar.common.Shard;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
@@ -8,9 +10,13 @@ import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -18,10 +24,10 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * @param departed volumes that were deleted, or whose move to another pool has ended
  * @param isIncomplete whether there may be more of them than are listed
- * @param relayered volumes whose layers have changed, other than by a new snapshot
+ * @param relayered volumes whose readers have changed, other than by a new snapshot
  */
 public record VolumeChanges(
-        List<VolumeId> departed, boolean isIncomplete, List<VolumeId> relayered) {
+        List<VolumeId> departed, boolean isIncomplete, List<Relayering> relayered) {
     private static final VolumeChanges NONE = new VolumeChanges(List.of(), false, List.of());
 
     /** More new ids than this are not checked one by one; a recovery skips a million. */
@@ -31,7 +37,11 @@ public record VolumeChanges(
     public static final class Cache {
         private record Last(ControlState former, ControlState newer, VolumeChanges changes) {}
 
+        private record Readers(
+                Map<VolumeId, VolumeRecord> volumes, Map<VolumeId, VolumeReaders> byVolume) {}
+
         private final Map<Shard, Last> byShard = new ConcurrentHashMap<>();
+        private final Map<Shard, Readers> readers = new ConcurrentHashMap<>();
 
         @SuppressWarnings("ReferenceEquality") // the groups of a shard share their views
         public VolumeChanges between(Shard shard, ControlState former, ControlState newer) {
@@ -45,17 +55,30 @@ public record VolumeChanges(
             }
             return last.changes;
         }
+
+        /** Returns the readers of a volume; the result is cached until any volume changes. */
+        @SuppressWarnings("ReferenceEquality") // the groups of a shard share their views
+        public VolumeReaders readersOf(Shard shard, ControlState view, VolumeRecord volume) {
+            Readers cached = readers.get(shard);
+            if (cached == null || cached.volumes != view.volumes()) {
+                cached = new Readers(view.volumes(), new HashMap<>());
+                readers.put(shard, cached);
+            }
+            return cached.byVolume.computeIfAbsent(
+                    volume.id(), _ -> VolumeReaders.of(view, volume));
+        }
     }
 
     static VolumeChanges of(ControlState former, ControlState newer) {
         List<VolumeId> departed = new ArrayList<>();
-        List<VolumeId> relayered = new ArrayList<>();
+        SortedSet<VolumeId> reread = new TreeSet<>();
         // Ids are never reused, so new volumes follow all former ones.
         Iterator<VolumeRecord> remaining = newer.volumes().values().iterator();
         VolumeRecord now = remaining.hasNext() ? remaining.next() : null;
         for (VolumeRecord before : former.volumes().values()) {
             if (now == null || !now.id().equals(before.id())) {
                 departed.add(before.id());
+                reread.addAll(before.layers().sources());
                 continue;
             }
             if (now.pool() != before.pool()) {
@@ -63,7 +86,10 @@ public record VolumeChanges(
             }
             if (!before.layers().equals(now.layers())
                     && !now.layers().areOnlyFrozenSince(before.layers())) {
-                relayered.add(now.id());
+                reread.add(now.id());
+                Set<LayerSpan> dropped = before.layers().inheritedSpans();
+                dropped.removeAll(now.layers().inheritedSpans());
+                dropped.forEach(span -> reread.add(span.volume()));
             }
             now = remaining.hasNext() ? remaining.next() : null;
         }
@@ -80,6 +106,28 @@ public record VolumeChanges(
                 departed.add(move.volume());
             }
         }
-        return new VolumeChanges(departed, isIncomplete, relayered);
+        return new VolumeChanges(departed, isIncomplete, relayered(former, newer, reread));
+    }
+
+    private static List<Relayering> relayered(
+            ControlState former, ControlState newer, SortedSet<VolumeId> reread) {
+        List<Relayering> all = new ArrayList<>();
+        for (VolumeId id : reread) {
+            VolumeRecord before = former.volumes().get(id);
+            VolumeRecord now = newer.volumes().get(id);
+            if (before != null && now != null) {
+                all.add(
+                        Relayering.of(
+                                VolumeReaders.of(former, before), VolumeReaders.of(newer, now)));
+            }
+        }
+        for (VolumeRecord added :
+                newer.volumes().tailMap(new VolumeId(former.nextVolumeId())).values()) {
+            if (added.layer() != ChunkId.FIRST_LAYER) {
+                // No primary with the former view has written to it, so only its spans matter.
+                all.add(new Relayering(added.id(), List.of()));
+            }
+        }
+        return all;
     }
 }

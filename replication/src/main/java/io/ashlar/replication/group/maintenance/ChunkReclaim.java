@@ -1,0 +1,338 @@
+package io.ashlar.replication.group.maintenance;
+
+import io.ashlar.chunkstore.Blocks;
+import io.ashlar.chunkstore.ChunkLayers;
+import io.ashlar.chunkstore.Inspection;
+import io.ashlar.chunkstore.LogEntry;
+import io.ashlar.common.BlockRange;
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
+import io.ashlar.common.DeviceId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BlockRepair;
+import io.ashlar.replication.group.blocks.LayerGarbage;
+import io.ashlar.replication.group.blocks.LayerMerge;
+import io.ashlar.replication.group.blocks.PrimaryTerm;
+import io.ashlar.replication.group.blocks.RangeLock;
+import io.ashlar.replication.group.replica.GroupContext;
+import io.ashlar.replication.group.replica.Replica;
+import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.group.shared.VolumeReaders;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Frees the unreferenced blocks of one chunk at a time, and merges its layers (docs/protocol.md,
+ * "Reclaim" and "Merged layers"). Each phase is committed before the next begins:
+ *
+ * <ol>
+ *   <li>copy the blocks that move;
+ *   <li>trim the garbage;
+ *   <li>trim the blocks that have moved, which would otherwise expose that garbage.
+ * </ol>
+ *
+ * Callbacks are not run after the term has ended. Owned by the group's shard.
+ */
+final class ChunkReclaim {
+    /** Blocks that are copied, or ranges that are trimmed, before a commit is awaited. */
+    private static final int BATCH = 64;
+
+    private static final int INSPECT_BLOCKS_MAX = Sizes.PAYLOAD_BYTES_MAX / Sizes.BLOCK_BYTES;
+
+    private record Copy(BlockRange from, long target) {}
+
+    /** The remaining work on a chunk. */
+    private static final class Plan {
+        final VolumeId volume;
+        final Deque<Copy> copies = new ArrayDeque<>();
+
+        /** Garbage in the first layer, which may not be allocated. */
+        final Deque<BlockRange> doubtful = new ArrayDeque<>();
+
+        final Deque<BlockRange> garbage = new ArrayDeque<>();
+        final Deque<BlockRange> moved = new ArrayDeque<>();
+        boolean isCancelled;
+
+        Plan(VolumeId volume) {
+            this.volume = volume;
+        }
+    }
+
+    private final PrimaryTerm primary;
+    private final GroupContext group;
+    private final GroupEnvironment environment;
+    private final Replica replica;
+    private final RangeLock gate;
+    private final BlockRepair repair;
+
+    /** The device whose turn to merge this group holds, if any. */
+    private @Nullable DeviceId turn;
+
+    private @Nullable Plan current;
+
+    ChunkReclaim(
+            PrimaryTerm primary,
+            GroupContext group,
+            GroupEnvironment environment,
+            Replica replica,
+            RangeLock gate,
+            BlockRepair repair) {
+        this.primary = primary;
+        this.group = group;
+        this.environment = environment;
+        this.replica = replica;
+        this.gate = gate;
+        this.repair = repair;
+    }
+
+    /**
+     * @param discarded if not null, only these blocks are freed, and nothing is merged
+     */
+    void run(VolumeId volume, long index, @Nullable BitSet discarded, Runnable then) {
+        environment.counters().layerScans.increment();
+        replica.device()
+                .layers(
+                        group.id(),
+                        volume,
+                        index,
+                        group.shard(),
+                        chunk -> {
+                            if (primary.isServing()) {
+                                execute(plan(volume, index, chunk, discarded), then);
+                            }
+                        });
+    }
+
+    /** Stops the work on a volume that has left the pool; its chunks are {@link Sweep}'s now. */
+    void cancel(VolumeId volume) {
+        Plan plan = current;
+        if (plan != null && plan.volume.equals(volume)) {
+            plan.isCancelled = true;
+            List.of(plan.copies, plan.doubtful, plan.garbage, plan.moved).forEach(Deque::clear);
+        }
+    }
+
+    void close() {
+        endTurn();
+    }
+
+    private Plan plan(VolumeId id, long index, ChunkLayers chunk, @Nullable BitSet discarded) {
+        Plan plan = new Plan(id);
+        current = plan;
+        VolumeRecord volume = group.view().volumes().get(id);
+        if (volume == null || volume.pool() != group.id().pool()) {
+            return plan; // Sweep frees these
+        }
+        int blocks = volume.chunkBytes() / Sizes.BLOCK_BYTES;
+        VolumeReaders readers =
+                environment.rules().has(Rule.RECLAIM_UNSEEN)
+                        ? group.readersOf(volume)
+                        : VolumeReaders.of(volume, List.of(volume.layers().layers(id)));
+        SortedMap<Long, BitSet> garbage =
+                LayerGarbage.of(id, index, blocks, chunk, readers.spans()).headMap(volume.layer());
+        if (discarded != null) {
+            garbage.values().forEach(unseen -> unseen.and(discarded));
+        } else if (primary.acceptsBackgroundWrites()) {
+            NavigableSet<Long> bounds =
+                    environment.rules().has(Rule.MERGE_BOUNDS) ? readers.bounds() : new TreeSet<>();
+            for (LayerMerge move :
+                    LayerMerge.plan(blocks, chunk, garbage, bounds, volume.layer())) {
+                runs(new ChunkId(id, move.source(), index), move.blocks(), BATCH)
+                        .forEach(run -> plan.copies.add(new Copy(run, move.target())));
+                garbage.getOrDefault(move.target(), new BitSet()).andNot(move.blocks());
+            }
+        }
+        garbage.forEach((layer, unseen) -> {
+            ChunkId holder = new ChunkId(id, layer, index);
+            if (holder.isOfFirstLayer() && discarded == null && unseen.cardinality() < blocks) {
+                plan.doubtful.addAll(runs(holder, unseen, INSPECT_BLOCKS_MAX));
+            } else {
+                plan.garbage.addAll(runs(holder, unseen, blocks));
+            }
+        });
+        return plan;
+    }
+
+    private static Deque<BlockRange> runs(ChunkId chunk, BitSet blocks, int lengthMax) {
+        Deque<BlockRange> runs = new ArrayDeque<>();
+        for (int from = blocks.nextSetBit(0); from >= 0; ) {
+            int end = Math.min(blocks.nextClearBit(from), from + lengthMax);
+            runs.add(new BlockRange(chunk, from, end - from));
+            from = blocks.nextSetBit(end);
+        }
+        return runs;
+    }
+
+    private void execute(Plan plan, Runnable then) {
+        if (!plan.copies.isEmpty()) {
+            beginTurn(plan, () -> execute(plan, then));
+        } else if (!plan.doubtful.isEmpty()) {
+            inspect(plan, () -> execute(plan, then));
+        } else if (plan.garbage.isEmpty() && plan.moved.isEmpty()) {
+            then.run();
+        } else {
+            Runnable trimMoved = () -> trim(plan.moved, primary::appendTrimOfMoved, then);
+            // The lookup may have seen a host's write that can still be lost.
+            primary.afterCommit(() ->
+                    primary.afterReads(() -> trim(plan.garbage, this::appendTrim, trimMoved)));
+        }
+    }
+
+    // ---- copies
+
+    private void beginTurn(Plan plan, Runnable then) {
+        DeviceId device = replica.device().id();
+        environment
+                .merges()
+                .acquire(
+                        device,
+                        group.shard(),
+                        () -> {
+                            turn = device;
+                            copy(plan, BATCH, environment.clock().nanos(), then);
+                        });
+    }
+
+    private void endTurn() {
+        DeviceId held = turn;
+        turn = null;
+        if (held != null) {
+            environment.merges().release(held);
+        }
+    }
+
+    /** The turn includes the pause for hosts, so that other groups do not fill it. */
+    private void copy(Plan plan, int blocksLeft, long beganNanos, Runnable then) {
+        if (!primary.isServing()) {
+            endTurn();
+            return;
+        }
+        if (!primary.acceptsBackgroundWrites()) {
+            plan.copies.clear(); // the periodic scan merges the rest
+        }
+        Copy copy = blocksLeft > 0 ? plan.copies.poll() : null;
+        if (copy == null) {
+            Runnable next =
+                    () -> {
+                        endTurn();
+                        then.run();
+                    };
+            primary.afterCommit(() -> environment.throttle(group.shard(), beganNanos, next));
+            return;
+        }
+        BlockRange from = copy.from();
+        Runnable next = () -> copy(plan, blocksLeft - from.count(), beganNanos, then);
+        gate.acquire(
+                from,
+                () ->
+                        repair.readLocal(
+                                from,
+                                blocks -> {
+                                    gate.release(from);
+                                    if (blocks == null || blocks.hasAbsent()) {
+                                        next.run(); // lost blocks stay in their layer
+                                    } else {
+                                        write(plan, copy, blocks, next);
+                                    }
+                                }));
+    }
+
+    private void write(Plan plan, Copy copy, Blocks blocks, Runnable then) {
+        BlockRange from = copy.from();
+        BlockRange to = new BlockRange(from.chunk().in(copy.target()), from.first(), from.count());
+        gate.acquire(
+                to,
+                () -> {
+                    if (primary.isServing() && !plan.isCancelled) {
+                        primary.appendContents(to, blocks, null);
+                        environment.counters().mergedBytes.add(blocks.data().length());
+                        plan.moved.add(from);
+                    }
+                    gate.release(to);
+                    then.run();
+                });
+    }
+
+    // ---- trims
+
+    /** The index does not record which blocks a first layer has. */
+    private void inspect(Plan plan, Runnable then) {
+        BlockRange range = plan.doubtful.remove();
+        replica.device()
+                .inspect(
+                        group.id(),
+                        range,
+                        group.shard(),
+                        found -> {
+                            if (isAllocated(found) && !plan.isCancelled) {
+                                plan.garbage.add(range);
+                            }
+                            if (primary.isServing()) {
+                                then.run();
+                            }
+                        });
+    }
+
+    private static boolean isAllocated(Inspection found) {
+        for (int checksum : found.checksums()) {
+            if (checksum != Crc32c.OF_ZERO_BLOCK) {
+                return true;
+            }
+        }
+        return !found.damaged().isEmpty();
+    }
+
+    private void appendTrim(BlockRange range) {
+        primary.append(LogEntry.Kind.TRIM, range, Blocks.checksummed(Payload.EMPTY), null);
+    }
+
+    /** Runs {@code then} when all trims are committed. */
+    private void trim(Deque<BlockRange> ranges, Consumer<BlockRange> append, Runnable then) {
+        if (ranges.isEmpty()) {
+            then.run();
+        } else {
+            trim(
+                    ranges,
+                    append,
+                    BATCH,
+                    environment.clock().nanos(),
+                    () -> trim(ranges, append, then));
+        }
+    }
+
+    private void trim(
+            Deque<BlockRange> ranges,
+            Consumer<BlockRange> append,
+            int left,
+            long beganNanos,
+            Runnable then) {
+        BlockRange range = left > 0 ? ranges.poll() : null;
+        if (range == null) {
+            primary.afterCommit(() -> environment.throttle(group.shard(), beganNanos, then));
+            return;
+        }
+        gate.acquire(
+                range,
+                () -> {
+                    boolean isServing = primary.isServing();
+                    if (isServing) {
+                        append.accept(range);
+                    }
+                    gate.release(range);
+                    if (isServing) {
+                        trim(ranges, append, left - 1, beganNanos, then);
+                    }
+                });
+    }
+}
