@@ -11,7 +11,6 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.JobBoard;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.simulation.check.Operation;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.HostProtocol;
 import io.ashlar.volume.IoSample;

@@ -13,7 +13,6 @@ import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeKeyManager;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
-import io.ashlar.simulation.check.Operation;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpClient;
