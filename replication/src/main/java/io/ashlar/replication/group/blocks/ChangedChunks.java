@@ -31,7 +31,10 @@ public final class ChangedChunks {
     private static final class Layer {
         final ChunkId firstWritten;
 
-        /** One bit for each of the group's chunks, 64 to an entry. */
+        /**
+         * One bit for each of the group's chunks, 64 to an entry, by the index of its first. A
+         * volume that moves to this pool again may have other chunks here than before.
+         */
         final Map<Long, Long> words = new TreeMap<>();
 
         Layer(ChunkId firstWritten) {
@@ -88,9 +91,9 @@ public final class ChangedChunks {
             byAge.add(layer);
             words += LAYER_WORDS;
         }
-        long ordinal = chunk.index() / groupCount;
+        int bit = (int) (chunk.index() / groupCount % Long.SIZE);
         int before = layer.words.size();
-        layer.words.merge(ordinal / Long.SIZE, 1L << (ordinal % Long.SIZE), (a, b) -> a | b);
+        layer.words.merge(chunk.index() - (long) bit * groupCount, 1L << bit, (a, b) -> a | b);
         words += layer.words.size() - before;
         while (words > WORDS_MAX) {
             evict(byAge.remove());
@@ -137,11 +140,9 @@ public final class ChangedChunks {
     }
 
     private void addIndexes(Layer layer, NavigableSet<Long> indexes) {
-        long residue = layer.firstWritten.index() % groupCount;
-        layer.words.forEach((word, bits) -> {
+        layer.words.forEach((first, bits) -> {
             for (long left = bits; left != 0; left &= left - 1) {
-                long ordinal = word * Long.SIZE + Long.numberOfTrailingZeros(left);
-                indexes.add(ordinal * groupCount + residue);
+                indexes.add(first + (long) Long.numberOfTrailingZeros(left) * groupCount);
             }
         });
     }
