@@ -1,6 +1,7 @@
 package io.ashlar.api;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,9 @@ public final class SnapshotSchemas {
             String created,
             boolean isProtected,
             List<String> clones,
-            @Nullable Long ownBytes) {}
+            @Nullable Long ownBytes,
+            @Nullable UUID volumeIdentity,
+            @Nullable SortedMap<String, String> labels) {}
 
     /**
      * Upper bound on the space that a volume, or one snapshot exclusively, uses in a range.
@@ -91,7 +94,11 @@ public final class SnapshotSchemas {
             @Nullable UUID stream, @Nullable String snapshot, @Nullable UUID id) {}
 
     /** Request: a snapshot of volumes, of all at one point in time. */
-    public record CreateSnapshot(@Nullable List<String> volumes, @Nullable String name) {}
+    public record CreateSnapshot(
+            @Nullable List<String> volumes,
+            @Nullable String name,
+            @Nullable SortedMap<String, @Nullable String> labels,
+            @Nullable Boolean existOk) {}
 
     /** Request: the time to rewind a volume to, in ISO 8601, UTC. */
     public record Rewind(@Nullable String to) {}
@@ -136,11 +143,17 @@ public final class SnapshotSchemas {
 
     /**
      * Request: roll back to a snapshot; {@code keep} names a snapshot to take of the current
-     * contents.
+     * contents, unless {@code discard} is set.
      */
-    public record RollBack(@Nullable String keep) {}
+    public record RollBack(@Nullable String keep, @Nullable Boolean discard) {}
 
-    /** Request: clone a snapshot. */
+    /** Request: clone a snapshot or a volume; it has the source's size unless one is given. */
     public record CloneVolume(
-            @Nullable String name, @Nullable Boolean anyHost, @Nullable Integer lun) {}
+            @Nullable String name,
+            @Nullable Boolean anyHost,
+            @Nullable Integer lun,
+            @Nullable String size,
+            @Nullable Long bytes,
+            @Nullable SortedMap<String, @Nullable String> labels,
+            @Nullable Boolean existOk) {}
 }

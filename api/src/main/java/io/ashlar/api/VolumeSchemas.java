@@ -56,6 +56,7 @@ public final class VolumeSchemas {
      *     storage; absent if not
      * @param writeProtectedBy the initiator port that set write protection; absent if there is none
      * @param usedBytes upper bound on its allocated space; absent unless requested
+     * @param origin the id of the snapshot, or the identity of the volume, that it was cloned from
      */
     public record Volume(
             long id,
@@ -81,7 +82,8 @@ public final class VolumeSchemas {
             @Nullable Boolean encrypted,
             @Nullable String durability,
             @Nullable String writeProtectedBy,
-            @Nullable Long usedBytes) {}
+            @Nullable Long usedBytes,
+            @Nullable UUID origin) {}
 
     /**
      * A volume in the trash.
@@ -98,6 +100,20 @@ public final class VolumeSchemas {
             SortedMap<String, String> labels,
             String deleted,
             String until) {}
+
+    /**
+     * A deleted volume that is kept for its snapshots and clones.
+     *
+     * @param clones the volumes that still read it; deleted ones as {@code id:IDENTITY}
+     */
+    public record DeletedVolume(
+            long id,
+            String name,
+            UUID identity,
+            String pool,
+            String deleted,
+            List<String> snapshots,
+            List<String> clones) {}
 
     /** Request: a volume's new name. */
     public record RenameVolume(@Nullable String name) {}
@@ -220,7 +236,9 @@ public final class VolumeSchemas {
             @Nullable Boolean anyHost,
             @Nullable Integer lun,
             @Nullable Boolean encrypted,
-            @Nullable String durability) {}
+            @Nullable String durability,
+            @Nullable SortedMap<String, @Nullable String> labels,
+            @Nullable Boolean existOk) {}
 
     /**
      * Request: a new pool.

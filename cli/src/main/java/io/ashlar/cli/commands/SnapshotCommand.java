@@ -1,6 +1,7 @@
 package io.ashlar.cli.commands;
 
 import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.api.VolumeSchemas;
 import io.ashlar.cli.client.ApiClient;
 import io.ashlar.cli.client.RetryingClient;
 import io.ashlar.cli.client.Views;
@@ -11,6 +12,9 @@ import io.ashlar.cli.text.ExtentText;
 import io.ashlar.cli.text.VolumeText;
 import io.ashlar.cli.transfer.ExtentPages;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,11 +52,19 @@ public final class SnapshotCommand {
                             description = "The volumes, separated by commas.")
                     List<String> volumes,
             @Parameters(index = "1", paramLabel = "NAME", description = "The snapshot's name.")
-                    String name) {
+                    String name,
+            @Mixin LabelOptions labels) {
         JsonNode json =
                 connection
                         .client()
-                        .change("POST", PATH, new SnapshotSchemas.CreateSnapshot(volumes, name));
+                        .change(
+                                "POST",
+                                PATH,
+                                new SnapshotSchemas.CreateSnapshot(
+                                        volumes,
+                                        name,
+                                        labels.labels(connection),
+                                        labels.existOk()));
         connection.print(
                 json, () -> "snapshot " + name + " of " + String.join(", ", volumes) + " taken\n");
     }
@@ -64,8 +76,23 @@ public final class SnapshotCommand {
                             paramLabel = "VOLUME",
                             arity = "0..1",
                             description = "List only this volume's snapshots.")
-                    @Nullable String volume) {
-        String filter = volume == null ? "" : "?volume=" + ApiClient.segment(volume);
+                    @Nullable String volume,
+            @Option(
+                            names = "--label",
+                            paramLabel = "KEY[=VALUE]",
+                            split = ",",
+                            description = "List only snapshots that have all of these labels.")
+                    @Nullable List<String> labels,
+            @Option(
+                            names = "--id",
+                            paramLabel = "UUID",
+                            description = "List only the snapshot with this id.")
+                    @Nullable UUID id) {
+        String filter =
+                LabelOptions.query(
+                        volume == null ? "" : "volume=" + ApiClient.segment(volume),
+                        id == null ? "" : "id=" + id,
+                        LabelOptions.filter(labels));
         JsonNode json = connection.client().get(PATH + filter);
         connection.print(
                 json,
@@ -144,6 +171,30 @@ public final class SnapshotCommand {
                 "is called " + name);
     }
 
+    @Command(name = "label", description = "Set and remove labels of a snapshot.")
+    void label(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = LABEL, description = "The snapshot.")
+                    SnapshotName which,
+            @Parameters(
+                            index = "1..*",
+                            paramLabel = "KEY=VALUE",
+                            arity = "0..*",
+                            description = "Labels to set.")
+                    @Nullable List<String> labels,
+            @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
+                    @Nullable List<String> removed) {
+        var request =
+                new VolumeSchemas.LabelVolume(LabelOptions.changes(connection, labels, removed));
+        JsonNode json = connection.client().change("PATCH", which.path() + "/labels", request);
+        Map<String, String> now =
+                Objects.requireNonNullElse(
+                        Views.of(json, SnapshotSchemas.Snapshot.class).labels(), Map.of());
+        connection.print(
+                json,
+                () -> "snapshot " + which + " has the labels " + VolumeText.labels(now) + "\n");
+    }
+
     @Command(name = "protect", description = "Protect a snapshot from deletion.")
     void protect(
             @Mixin Connection connection,
@@ -175,17 +226,22 @@ public final class SnapshotCommand {
             name = "delete",
             description = {
                 "Delete a snapshot; its unique space is reclaimed in the background.",
-                "A snapshot that is protected, or that a clone depends on, cannot be deleted."
+                "A protected snapshot cannot be deleted; one that has clones needs --defer."
             })
     void delete(
             @Mixin Connection connection,
             @Mixin Confirmation confirmation,
-            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which) {
+            @Parameters(paramLabel = LABEL, description = "The snapshot.") SnapshotName which,
+            @Option(
+                            names = "--defer",
+                            description =
+                                    "Delete it even if it has clones; they keep the data that they share with it.")
+                    boolean defer) {
         confirmation.change(
                 connection,
                 new Confirmation.Action("delete snapshot " + which + " permanently", true),
                 "DELETE",
-                which.path(),
+                which.path() + (defer ? "?defer=true" : ""),
                 null,
                 _ -> "snapshot " + which + " deleted\n");
     }
@@ -209,7 +265,11 @@ public final class SnapshotCommand {
                             description =
                                     "Name of the snapshot that keeps the current contents;"
                                             + " default: generated from the time.")
-                    @Nullable String keep) {
+                    @Nullable String keep,
+            @Option(
+                            names = "--discard",
+                            description = "Discard the current contents instead of keeping them.")
+                    boolean discard) {
         confirmation.change(
                 connection,
                 new Confirmation.Action(
@@ -217,18 +277,22 @@ public final class SnapshotCommand {
                                 + which.volume()
                                 + " back to snapshot "
                                 + which.name()
+                                + (discard ? " and discard its contents" : "")
                                 + ", even if hosts are using it",
                         true),
                 "POST",
                 which.path() + "/rollback",
-                new SnapshotSchemas.RollBack(keep),
+                new SnapshotSchemas.RollBack(keep, discard ? true : null),
                 json ->
                         "volume "
                                 + which.volume()
                                 + " shows "
                                 + which.name()
-                                + " again; snapshot "
-                                + Views.of(json, SnapshotSchemas.Snapshot.class).name()
-                                + " keeps what it showed\n");
+                                + (discard
+                                        ? " again\n"
+                                        : " again; snapshot "
+                                                + Views.of(json, SnapshotSchemas.Snapshot.class)
+                                                        .name()
+                                                + " keeps what it showed\n"));
     }
 }

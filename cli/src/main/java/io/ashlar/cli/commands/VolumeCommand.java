@@ -16,12 +16,12 @@ import io.ashlar.cli.transfer.ExportCommand;
 import io.ashlar.cli.transfer.ImportCommand;
 import io.ashlar.common.ByteSize;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -79,7 +79,8 @@ public final class VolumeCommand {
                                             + " replicas have fsynced it; replicated, once all"
                                             + " have it in memory, to be fsynced at the host's"
                                             + " next flush.")
-                    @Nullable String durability) {
+                    @Nullable String durability,
+            @Mixin LabelOptions labels) {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
@@ -94,7 +95,9 @@ public final class VolumeCommand {
                         anyHost,
                         lun,
                         encrypted ? true : null,
-                        durability);
+                        durability,
+                        labels.labels(connection),
+                        labels.existOk());
         JsonNode made = connection.client().change("POST", "/v1/volumes", request);
         connection.print(made, () -> "volume " + name + " created" + seenBy(made));
     }
@@ -110,13 +113,12 @@ public final class VolumeCommand {
     @Command(
             name = "clone",
             description = {
-                "Create a volume as a clone of a snapshot.",
-                "The clone is writable immediately, and shares unmodified data with the snapshot."
+                "Create a volume as a clone of a snapshot, or of a volume as it is now.",
+                "The clone is writable immediately, and shares unmodified data with its source."
             })
     void clone(
             @Mixin Connection connection,
-            @Parameters(paramLabel = "VOLUME@SNAPSHOT", description = "The snapshot to clone.")
-                    SnapshotName which,
+            @Parameters(paramLabel = "VOLUME[@SNAPSHOT]", description = "The source.") String which,
             @Parameters(paramLabel = "NAME", description = "Its name.") String name,
             @Option(names = "--any-host", description = "Map it to every host.") boolean anyHost,
             @Option(
@@ -129,7 +131,13 @@ public final class VolumeCommand {
                             description =
                                     "Also start a job that copies the shared data; see 'ashlar"
                                             + " volume flatten'.")
-                    boolean flatten) {
+                    boolean flatten,
+            @Option(
+                            names = {"-s", "--size"},
+                            paramLabel = "SIZE",
+                            description = "Its size; default: that of the source.")
+                    @Nullable String size,
+            @Mixin LabelOptions labels) {
         if (lun != null && !anyHost) {
             throw connection.usage("--lun requires --any-host; or use 'ashlar volume map'");
         }
@@ -138,12 +146,29 @@ public final class VolumeCommand {
                         .client()
                         .change(
                                 "POST",
-                                which.path() + "/clone",
-                                new SnapshotSchemas.CloneVolume(name, anyHost, lun));
+                                sourcePath(connection, which) + "/clone",
+                                new SnapshotSchemas.CloneVolume(
+                                        name,
+                                        anyHost,
+                                        lun,
+                                        size,
+                                        null,
+                                        labels.labels(connection),
+                                        labels.existOk()));
         if (flatten) {
             connection.client().change("POST", "/v1/jobs", flattened(name));
         }
         connection.print(made, () -> "volume " + name + " shows " + which + seenBy(made));
+    }
+
+    private static String sourcePath(Connection connection, String source) {
+        try {
+            return source.contains("@")
+                    ? new SnapshotName.Converter().convert(source).path()
+                    : PATH + ApiClient.segment(source);
+        } catch (TypeConversionException e) {
+            throw connection.usage(String.valueOf(e.getMessage()));
+        }
     }
 
     @Command(
@@ -173,10 +198,7 @@ public final class VolumeCommand {
                                     "List only volumes with this label; if repeated, with all of"
                                             + " them.")
                     @Nullable List<String> labels) {
-        String filter =
-                labels == null || labels.isEmpty()
-                        ? ""
-                        : "?label=" + ApiClient.segment(String.join(",", labels));
+        String filter = LabelOptions.query(LabelOptions.filter(labels));
         JsonNode json = connection.client().get("/v1/volumes" + filter);
         connection.print(
                 json,
@@ -315,8 +337,13 @@ public final class VolumeCommand {
             @Option(
                             names = "--if-unmapped",
                             description = "Refuse if the volume is mapped to any host.")
-                    boolean ifUnmapped) {
-        boolean isFinal = now || (confirmation.showsAction() && !hasTrash(connection));
+                    boolean ifUnmapped,
+            @Option(
+                            names = "--defer",
+                            description =
+                                    "Delete it permanently even if it has snapshots or clones; they stay usable.")
+                    boolean defer) {
+        boolean isFinal = now || defer || (confirmation.showsAction() && !hasTrash(connection));
         confirmation.change(
                 connection,
                 new Confirmation.Action(
@@ -328,8 +355,10 @@ public final class VolumeCommand {
                 "DELETE",
                 PATH
                         + ApiClient.segment(name)
-                        + (now ? "?now=true" : "")
-                        + (ifUnmapped ? (now ? "&" : "?") + "ifUnmapped=true" : ""),
+                        + LabelOptions.query(
+                                now ? "now=true" : "",
+                                defer ? "defer=true" : "",
+                                ifUnmapped ? "ifUnmapped=true" : ""),
                 null,
                 _ -> "volume " + name + " deleted\n");
     }
@@ -347,7 +376,22 @@ public final class VolumeCommand {
     }
 
     @Command(name = "trash", description = "List the deleted volumes that can be restored.")
-    void trash(@Mixin Connection connection) {
+    void trash(
+            @Mixin Connection connection,
+            @Option(
+                            names = "--deferred",
+                            description =
+                                    "List instead the deleted volumes that snapshots or clones still need.")
+                    boolean deferred) {
+        if (deferred) {
+            JsonNode kept = connection.client().get("/v1/deleted-volumes");
+            connection.print(
+                    kept,
+                    () ->
+                            VolumeText.deleted(
+                                    List.of(Views.of(kept, VolumeSchemas.DeletedVolume[].class))));
+            return;
+        }
         JsonNode json = connection.client().get(TRASH);
         connection.print(
                 json,
@@ -437,22 +481,7 @@ public final class VolumeCommand {
                     @Nullable List<String> labels,
             @Option(names = "--remove", paramLabel = "KEY", description = "Label to remove.")
                     @Nullable List<String> removed) {
-        TreeMap<String, @Nullable String> changes = new TreeMap<>();
-        if (removed != null) {
-            removed.forEach(key -> changes.put(key, null));
-        }
-        if (labels != null) {
-            for (String label : labels) {
-                int equals = label.indexOf('=');
-                if (equals <= 0) {
-                    throw connection.usage("'" + label + "' is not a label; write KEY=VALUE");
-                }
-                changes.put(label.substring(0, equals), label.substring(equals + 1));
-            }
-        }
-        if (changes.isEmpty()) {
-            throw connection.usage("give KEY=VALUE, or --remove KEY");
-        }
+        var changes = LabelOptions.changes(connection, labels, removed);
         JsonNode json =
                 connection
                         .client()

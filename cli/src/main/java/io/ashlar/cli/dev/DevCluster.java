@@ -390,7 +390,7 @@ final class DevCluster {
                 "POST",
                 "/v1/volumes",
                 new VolumeSchemas.CreateVolume(
-                        VOLUME, size, null, null, null, null, true, LUN, null, null));
+                        VOLUME, size, null, null, null, null, true, LUN, null, null, null, null));
     }
 
     /** Prints the addresses and example commands. */

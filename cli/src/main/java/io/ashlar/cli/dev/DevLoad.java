@@ -84,7 +84,7 @@ final class DevLoad {
     private VolumeSchemas.Volume make() {
         var wanted =
                 new VolumeSchemas.CreateVolume(
-                        volume, SIZE, null, null, null, null, true, null, null, null);
+                        volume, SIZE, null, null, null, null, true, null, null, null, null, null);
         client.change("POST", VOLUMES, wanted);
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
         return client.get(path(), VolumeSchemas.Volume.class);

@@ -22,7 +22,7 @@ public final class VolumeText {
         return volume.labels() == null ? "-" : labels(volume.labels());
     }
 
-    private static String labels(Map<String, String> labels) {
+    public static String labels(Map<String, String> labels) {
         return labels.isEmpty()
                 ? "-"
                 : labels.entrySet().stream()
@@ -74,6 +74,20 @@ public final class VolumeText {
                     "+" + TimeSpan.format(schedule.atSeconds()),
                     schedule.keep(),
                     schedule.next());
+        }
+        return table.render();
+    }
+
+    public static String deleted(List<VolumeSchemas.DeletedVolume> volumes) {
+        Table table = new Table("VOLUME", "FORMER NAME", "POOL", "DELETED", "SNAPSHOTS", "CLONES");
+        for (VolumeSchemas.DeletedVolume volume : volumes) {
+            table.row(
+                    "id:" + volume.identity(),
+                    volume.name(),
+                    volume.pool(),
+                    volume.deleted(),
+                    volume.snapshots().size(),
+                    volume.clones().isEmpty() ? "-" : String.join(" ", volume.clones()));
         }
         return table.render();
     }

@@ -484,7 +484,9 @@ final class Export {
     private SnapshotName take() {
         String name = SNAPSHOT_NAME.format(Instant.now());
         client.change(
-                "POST", "/v1/snapshots", new SnapshotSchemas.CreateSnapshot(List.of(volume), name));
+                "POST",
+                "/v1/snapshots",
+                new SnapshotSchemas.CreateSnapshot(List.of(volume), name, null, null));
         return new SnapshotName(volume, name);
     }
 

@@ -35,6 +35,7 @@ import io.ashlar.node.api.monitoring.HealthHandlers;
 import io.ashlar.node.api.monitoring.ScrubHandlers;
 import io.ashlar.node.api.monitoring.StatisticsHandlers;
 import io.ashlar.node.api.monitoring.SupportBundles;
+import io.ashlar.node.api.snapshots.CloneHandlers;
 import io.ashlar.node.api.snapshots.ExportAudit;
 import io.ashlar.node.api.snapshots.ImportHandlers;
 import io.ashlar.node.api.snapshots.ScheduleHandlers;
@@ -102,7 +103,7 @@ public final class AdminApi {
                 new VolumeHandlers(control, cluster, fences, keys, unmapping, random);
         Mapper mapper = new Mapper(control, unmapping, volumes);
         HostHandlers hosts = new HostHandlers(control, unmapping, mapper);
-        SnapshotHandlers snapshots = new SnapshotHandlers(control, local, volumes);
+        SnapshotHandlers snapshots = new SnapshotHandlers(control, local);
         TransferThrottle throttle =
                 new TransferThrottle(() -> local.importWriter().isHostIoQueued());
         SnapshotContents contents = new SnapshotContents(control, local.groups(), throttle);
@@ -123,6 +124,7 @@ public final class AdminApi {
         volumes.addRoutes(routes);
         fences.addRoutes(routes);
         new TrashHandlers(control, volumes).addRoutes(routes);
+        new CloneHandlers(control, volumes, snapshots).addRoutes(routes);
         new QosHandlers(control).addRoutes(routes);
         new DurabilityHandler(control, volumes, snapshots).addRoutes(routes);
         new ResizeHandler(control, local, volumes, snapshots, contents).addRoutes(routes);

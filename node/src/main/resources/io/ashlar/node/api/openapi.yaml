@@ -614,6 +614,7 @@ paths:
       x-ashlar-verbs: [volume create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateVolume'}}}}
       responses:
+        '200': {description: 'With existOk: the volume that existed', content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         '201': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}:
@@ -651,7 +652,7 @@ paths:
         '200': {description: The updated volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: now, in: query, description: Bypass the trash, schema: {type: boolean}}, {name: defer, in: query, description: 'Delete it permanently even if it has snapshots or clones; they stay usable, and its name is free', schema: {type: boolean}}, {name: ifUnmapped, in: query, description: Fail with in_use if the volume has a mapping, schema: {type: boolean}}]
       operationId: deleteVolume
       tags: [volumes]
       summary: Move a volume to the trash, where no host sees it; with now, delete it immediately.
@@ -710,6 +711,18 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LabelVolume'}}}}
       responses:
         '200': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/deleted-volumes:
+    get:
+      operationId: listDeletedVolumes
+      tags: [volumes]
+      summary: Volumes that were deleted with defer, and that snapshots or clones still need.
+      x-ashlar-role: viewer
+      x-ashlar-projects: true
+      x-ashlar-verbs: [volume trash]
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: Deleted volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/DeletedVolume'}}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/trash:
     get:
@@ -952,7 +965,7 @@ paths:
       x-ashlar-role: viewer
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot list, volume import]
-      parameters: [{name: volume, in: query, description: Only this volume's snapshots, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      parameters: [{name: volume, in: query, description: Only this volume's snapshots, schema: {type: string}}, {name: label, in: query, description: 'Filter by labels: KEY or KEY=VALUE, separated by commas', schema: {type: string}}, {name: name, in: query, description: Only snapshots of this name, schema: {type: string}}, {name: id, in: query, description: Only snapshots with this id, schema: {type: string}}, {$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Snapshots, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -970,6 +983,7 @@ paths:
       x-ashlar-verbs: [snapshot create, volume export]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateSnapshot'}}}}
       responses:
+        '200': {description: 'With existOk: the snapshots that existed', content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
         '201': {description: One snapshot per volume, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Snapshot'}}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/schedules:
@@ -1039,13 +1053,13 @@ paths:
         '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
         default: {$ref: '#/components/responses/Failure'}
     delete:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {name: defer, in: query, description: Delete it even if it has clones; they keep their data, schema: {type: boolean}}]
       operationId: deleteSnapshot
       tags: [snapshots]
-      summary: Delete a snapshot that no volume depends on.
+      summary: Delete a snapshot.
       description: >-
-        Refused (`in_use`) if it is protected or a clone depends on it. Its space is reclaimed in
-        the background.
+        Refused (`in_use`) if it is protected or, without `defer`, if a clone depends on it. Its
+        space is reclaimed in the background.
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot delete, volume export]
@@ -1111,13 +1125,44 @@ paths:
           content: {application/octet-stream: {schema: {type: string, format: binary}}}
         '204': {description: The range reads as zeros}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/snapshots/{snapshot}/labels:
+    parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
+    patch:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: labelSnapshot
+      tags: [snapshots]
+      summary: Set and remove labels of a snapshot.
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [snapshot label]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LabelVolume'}}}}
+      responses:
+        '200': {description: The snapshot, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/volumes/{volume}/clone:
+    parameters: [{$ref: '#/components/parameters/Volume'}]
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: cloneVolumeDirectly
+      tags: [snapshots]
+      summary: Create a volume as a clone of a volume as it is now.
+      description: >-
+        The clone is crash-consistent, and no snapshot is left. The source's hosts see a short pause.
+      x-ashlar-role: operator
+      x-ashlar-projects: true
+      x-ashlar-verbs: [volume clone]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CloneVolume'}}}}
+      responses:
+        '200': {description: 'With existOk: the volume that existed', content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
+        '201': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}/rollback:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
     post:
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
       operationId: rollBack
       tags: [snapshots]
-      summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot.
+      summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot, or discarded.
       description: >-
         Hosts are not notified: unmount the volume first.
       x-ashlar-role: operator
@@ -1125,7 +1170,7 @@ paths:
       x-ashlar-verbs: [snapshot rollback]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RollBack'}}}}
       responses:
-        '200': {description: The snapshot with the previous contents, content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
+        '200': {description: 'The snapshot with the previous contents; with discard, the one that was rolled back to', content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/rewind:
     parameters: [{$ref: '#/components/parameters/Volume'}]
@@ -1159,6 +1204,7 @@ paths:
       x-ashlar-verbs: [volume clone]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CloneVolume'}}}}
       responses:
+        '200': {description: 'With existOk: the volume that existed', content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         '201': {description: The volume, content: {application/json: {schema: {$ref: '#/components/schemas/Volume'}}}}
         default: {$ref: '#/components/responses/Failure'}
 
@@ -1957,8 +2003,8 @@ components:
     Node: {name: node, in: path, required: true, description: Id of a node, schema: {type: integer, minimum: 1, maximum: 65535}}
     Seconds: {name: seconds, in: query, description: Measurement interval in seconds; 1 if absent, schema: {type: integer, minimum: 1, maximum: 30}}
     Job: {name: job, in: path, required: true, description: Id of a job, schema: {type: integer, format: int64}}
-    Volume: {name: volume, in: path, required: true, description: Name of a volume, schema: {type: string}}
-    Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume; for extents and data, also its id', schema: {type: string}}
+    Volume: {name: volume, in: path, required: true, description: 'Name of a volume or, except for imports, id:IDENTITY', schema: {type: string}}
+    Snapshot: {name: snapshot, in: path, required: true, description: 'Name of a snapshot of the volume, or id:ID; for extents and data, also the bare id', schema: {type: string}}
     TrashedVolume: {name: volume, in: path, required: true, description: Id or name of a volume in the trash, schema: {type: string}}
     Host: {name: host, in: path, required: true, description: Initiator name of a host, schema: {type: string}}
     ForceLockout:
@@ -2745,6 +2791,7 @@ components:
         durability: {type: [string, 'null'], enum: [replicated, null], description: Writes are acknowledged before they are on stable storage; absent otherwise}
         writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that write-protected the volume; absent if none did}
         usedBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the allocated space; absent unless it was computed}
+        origin: {type: [string, 'null'], format: uuid, description: 'For a clone: the id of its snapshot, or the identity of its volume. Absent if it was made before format version 2'}
     Snapshot:
       type: object
       required: [volume, name, id, bytes, created, isProtected, clones]
@@ -2757,6 +2804,8 @@ components:
         isProtected: {type: boolean, description: A protected snapshot cannot be deleted until it is unprotected}
         clones: {type: array, items: {type: string}, description: Volumes that depend on it}
         ownBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the space unique to it; the ashlar command computes it on request}
+        volumeIdentity: {type: [string, 'null'], format: uuid, description: 'If that volume was deleted with defer, the field volume is id:IDENTITY'}
+        labels: {type: [object, 'null'], additionalProperties: {type: string}}
     SpacePart:
       type: object
       required: [bytes]
@@ -2809,6 +2858,8 @@ components:
       properties:
         volumes: {type: [array, 'null'], items: {type: string}}
         name: {type: [string, 'null'], description: The same name for all volumes}
+        labels: {type: [object, 'null'], additionalProperties: {type: [string, 'null']}, description: Labels that it has from the start}
+        existOk: {type: [boolean, 'null'], description: 'If it exists already as requested, answer 200 with it; if it differs, the error exists says how'}
     Rewind:
       type: object
       additionalProperties: false
@@ -2852,6 +2903,7 @@ components:
       additionalProperties: false
       properties:
         keep: {type: [string, 'null'], description: Name of the snapshot that keeps the volume's current contents; generated from the time if absent}
+        discard: {type: [boolean, 'null'], description: Discard the current contents instead of keeping them in a snapshot}
     CloneVolume:
       type: object
       additionalProperties: false
@@ -2859,6 +2911,10 @@ components:
         name: {type: [string, 'null']}
         anyHost: {type: [boolean, 'null'], description: Map the volume to every host}
         lun: {type: [integer, 'null'], description: 'With anyHost; the lowest free one if absent'}
+        size: {type: [string, 'null'], description: 'At least the size of the source, which is the default; or give bytes'}
+        bytes: {type: [integer, 'null'], format: int64}
+        labels: {type: [object, 'null'], additionalProperties: {type: [string, 'null']}, description: Labels that it has from the start}
+        existOk: {type: [boolean, 'null'], description: 'If it exists already as requested, answer 200 with it; if it differs, the error exists says how'}
     TrashedVolume:
       type: object
       required: [id, name, pool, bytes, labels, deleted, until]
@@ -2870,6 +2926,17 @@ components:
         labels: {type: object, additionalProperties: {type: string}}
         deleted: {type: string, format: date-time}
         until: {type: string, format: date-time, description: 'When it will be deleted permanently, accurate to ten minutes'}
+    DeletedVolume:
+      type: object
+      required: [id, name, identity, pool, deleted, snapshots, clones]
+      properties:
+        id: {type: integer, format: int64}
+        name: {type: string, description: Its former name}
+        identity: {type: string, format: uuid, description: 'Its snapshots are reached with id:IDENTITY as the volume'}
+        pool: {type: string}
+        deleted: {type: string, format: date-time}
+        snapshots: {type: array, items: {type: string}}
+        clones: {type: array, items: {type: string}}
     RenameVolume:
       type: object
       additionalProperties: false
@@ -2899,6 +2966,8 @@ components:
         lun: {type: [integer, 'null'], description: 'With anyHost; the lowest free one if absent'}
         encrypted: {type: [boolean, 'null'], description: Encrypt the volume and its clones at rest}
         durability: {type: [string, 'null'], enum: [sync, replicated, null], description: 'When a write is acknowledged: once it is on stable storage on all replicas (the default), or once all have it in memory, to reach stable storage at the next flush'}
+        labels: {type: [object, 'null'], additionalProperties: {type: [string, 'null']}, description: Labels that it has from the start}
+        existOk: {type: [boolean, 'null'], description: 'If it exists already as requested, answer 200 with it; if it differs, the error exists says how'}
     ResizeVolume:
       type: object
       additionalProperties: false

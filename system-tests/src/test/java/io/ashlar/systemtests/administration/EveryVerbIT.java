@@ -117,6 +117,7 @@ final class EveryVerbIT {
         assertThat(verbs.run("snapshot list", "two")).hasSize(1);
         verbs.run("snapshot protect", "two@monday");
         verbs.run("snapshot unprotect", "two@monday");
+        verbs.run("snapshot label", "two@monday", "kind=weekly");
         verbs.run("snapshot rename", "two@monday", "good");
         verbs.run("volume clone", "two@good", "copy");
         assertThat(verbs.run("snapshot show", "two@good").path("clones")).hasSize(1);

@@ -275,7 +275,8 @@ public final class ClusterViews {
                         ? VolumeHandlers.REPLICATED
                         : null,
                 ReservationViews.protector(volume.reservations().protection()),
-                null);
+                null,
+                volume.traits().origin().orElse(null));
     }
 
     private boolean isNoView(VolumeRecord volume) {

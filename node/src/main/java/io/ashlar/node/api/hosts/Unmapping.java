@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -155,9 +156,10 @@ public final class Unmapping {
      * Deletes a volume permanently while its owner holds its I/O. A deleted volume has no owner, so
      * it cannot be fenced afterwards. An unavailable volume is deleted without that.
      *
+     * @param command builds the deletion from the volume and its access epoch
      * @return false if no owner held the volume, and nothing was changed
      */
-    public boolean deleteHeld(VolumeRecord volume) {
+    public boolean deleteHeld(VolumeRecord volume, BiFunction<VolumeId, Long, Command> command) {
         if (ChangeRequest.isCurrentDryRun()) {
             return false;
         }
@@ -169,8 +171,7 @@ public final class Unmapping {
                                     List.of(id),
                                     epochs ->
                                             asked.apply(
-                                                    new Command.DeleteVolume(
-                                                            id, epochs.getOrDefault(id, 0L))),
+                                                    command.apply(id, epochs.getOrDefault(id, 0L))),
                                     Runnable::run,
                                     done));
             return true;

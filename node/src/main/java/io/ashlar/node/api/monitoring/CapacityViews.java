@@ -78,7 +78,7 @@ final class CapacityViews {
                 pool.replicas(),
                 Math.round(used),
                 provisioned(pool, _ -> true),
-                provisioned(pool, VolumeRecord::isTrashed),
+                provisioned(pool, VolumeRecord::isInTrash),
                 left(pool));
     }
 

@@ -158,6 +158,8 @@ public final class ImportHandlers {
                             null,
                             null,
                             request.encrypted(),
+                            null,
+                            null,
                             null));
         } else {
             VolumeRecord copy = VolumeHandlers.named(state, name);

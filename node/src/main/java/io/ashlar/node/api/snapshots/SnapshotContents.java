@@ -118,9 +118,10 @@ public final class SnapshotContents {
     }
 
     private static Found find(ControlState state, String volume, String name) {
-        VolumeRecord record = VolumeHandlers.named(state, volume);
+        VolumeRecord record = VolumeHandlers.withSnapshots(state, volume);
         SnapshotRecord snapshot =
-                byId(state, record, name).orElseGet(() -> SnapshotHandlers.named(record, name));
+                byId(state, record, name)
+                        .orElseGet(() -> SnapshotHandlers.named(state, record, name));
         return new Found(record, snapshot.layer(), snapshot.bytes());
     }
 
@@ -220,7 +221,7 @@ public final class SnapshotContents {
         int at = from.indexOf('@');
         Found base =
                 at < 0
-                        ? find(state, volume.name(), from)
+                        ? find(state, VolumeHandlers.reference(volume), from)
                         : find(state, from.substring(0, at), from.substring(at + 1));
         VolumeRecord other = base.volume();
         boolean liesAlike =

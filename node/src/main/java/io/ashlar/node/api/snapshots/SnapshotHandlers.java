@@ -15,7 +15,8 @@ import io.ashlar.node.api.ChangeRequest;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.local.LocalNode;
-import io.ashlar.node.api.volumes.AnyHostLun;
+import io.ashlar.node.api.volumes.Creation;
+import io.ashlar.node.api.volumes.Labels;
 import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -23,16 +24,17 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** Requests about snapshots and clones. */
+/** Requests about snapshots. */
 public final class SnapshotHandlers {
     static final String SAFETY_PREFIX = "before-rollback-";
     private static final DateTimeFormatter SAFETY_NAME =
@@ -48,12 +50,10 @@ public final class SnapshotHandlers {
 
     private final ControlAccess control;
     private final LocalNode local;
-    private final VolumeHandlers volumes;
 
-    public SnapshotHandlers(ControlAccess control, LocalNode local, VolumeHandlers volumes) {
+    public SnapshotHandlers(ControlAccess control, LocalNode local) {
         this.control = control;
         this.local = local;
-        this.volumes = volumes;
     }
 
     public void addRoutes(Routes routes) {
@@ -62,8 +62,7 @@ public final class SnapshotHandlers {
         routes.add(
                 "POST",
                 "/v1/snapshots",
-                (r, p) ->
-                        ApiResponse.created(create(r.body(SnapshotSchemas.CreateSnapshot.class))));
+                (r, p) -> createOrFind(r.body(SnapshotSchemas.CreateSnapshot.class)));
         String one = "/v1/volumes/{volume}/snapshots/{snapshot}";
         routes.get(one, (r, p) -> ApiResponse.ok(show(p.get("volume"), p.get("snapshot"))));
         routes.add(
@@ -79,7 +78,7 @@ public final class SnapshotHandlers {
                 "DELETE",
                 one,
                 (r, p) -> {
-                    delete(p.get("volume"), p.get("snapshot"));
+                    delete(p.get("volume"), p.get("snapshot"), r.flag("defer"));
                     return ApiResponse.empty();
                 });
         routes.add(
@@ -98,46 +97,55 @@ public final class SnapshotHandlers {
                         ApiResponse.ok(
                                 rewind(p.get("volume"), r.body(SnapshotSchemas.Rewind.class))));
         routes.add(
-                "POST",
-                one + "/clone",
+                "PATCH",
+                one + "/labels",
                 (r, p) ->
-                        ApiResponse.created(
-                                clone(
+                        ApiResponse.ok(
+                                label(
                                         p.get("volume"),
                                         p.get("snapshot"),
-                                        r.body(SnapshotSchemas.CloneVolume.class))));
+                                        r.body(VolumeSchemas.LabelVolume.class))));
     }
 
     /** All snapshots, by volume and age, or those of one volume. */
     List<SnapshotSchemas.Snapshot> list(ApiRequest request) {
         ControlState state = control.current();
         String wanted = request.query("volume");
+        String labels = request.query("label");
+        String name = request.query("name");
+        String id = request.query("id");
         List<VolumeRecord> of =
                 wanted == null
-                        ? state.volumes().values().stream().filter(v -> !v.isTrashed()).toList()
-                        : List.of(VolumeHandlers.named(state, wanted));
-        return of.stream().flatMap(v -> views(state, v).stream()).toList();
-    }
-
-    private static List<SnapshotSchemas.Snapshot> views(ControlState state, VolumeRecord volume) {
-        return volume.layers().snapshots().values().stream()
-                .map(snapshot -> view(state, volume, snapshot))
+                        ? state.volumes().values().stream().filter(v -> !v.isInTrash()).toList()
+                        : List.of(VolumeHandlers.withSnapshots(state, wanted));
+        return of.stream()
+                .flatMap(v ->
+                        v.layers().snapshots().values().stream()
+                                .filter(s -> name == null || name.equals(s.name()))
+                                .filter(s -> Labels.match(s.labels(), labels))
+                                .filter(s ->
+                                        id == null
+                                                || id.equalsIgnoreCase(
+                                                        snapshotId(state, v, s).toString()))
+                                .map(s -> view(state, v, s)))
                 .toList();
     }
 
     private static SnapshotSchemas.Snapshot view(
             ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
         return new SnapshotSchemas.Snapshot(
-                volume.name(),
+                VolumeHandlers.reference(volume),
                 snapshot.name(),
                 snapshotId(state, volume, snapshot),
                 snapshot.bytes(),
                 Instant.ofEpochMilli(snapshot.millis()).truncatedTo(ChronoUnit.MILLIS).toString(),
                 snapshot.isProtected(),
                 state.clonesOf(volume.id(), snapshot.layer()).stream()
-                        .map(VolumeRecord::name)
+                        .map(VolumeHandlers::reference)
                         .toList(),
-                null);
+                null,
+                volume.identity(),
+                snapshot.labels());
     }
 
     /**
@@ -162,8 +170,18 @@ public final class SnapshotHandlers {
     }
 
     private static Found in(ControlState state, String volumeName, String name) {
-        VolumeRecord volume = VolumeHandlers.named(state, volumeName);
-        return new Found(state, volume, named(volume, name));
+        VolumeRecord volume = VolumeHandlers.withSnapshots(state, volumeName);
+        return new Found(state, volume, named(state, volume, name));
+    }
+
+    /** Finds a snapshot by its name, or as {@code id:ID}. */
+    static SnapshotRecord named(ControlState state, VolumeRecord volume, String name) {
+        return VolumeHandlers.idIn(name)
+                .flatMap(id ->
+                        volume.layers().snapshots().values().stream()
+                                .filter(each -> snapshotId(state, volume, each).equals(id))
+                                .findFirst())
+                .orElseGet(() -> named(volume, name));
     }
 
     public static SnapshotRecord named(VolumeRecord volume, String name) {
@@ -175,6 +193,40 @@ public final class SnapshotHandlers {
                                 "list them with 'ashlar snapshot list " + volume.name() + "'"));
     }
 
+    private ApiResponse createOrFind(SnapshotSchemas.CreateSnapshot request) {
+        return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
+    }
+
+    /** Snapshots of several volumes match only if they were taken together. */
+    private Optional<List<SnapshotSchemas.Snapshot>> existing(
+            SnapshotSchemas.CreateSnapshot request) {
+        String name = request.name();
+        List<String> volumes = request.volumes();
+        if (name == null || volumes == null || volumes.stream().anyMatch(Objects::isNull)) {
+            return Optional.empty();
+        }
+        ControlState state = control.current();
+        List<Found> found = new ArrayList<>();
+        for (String each : volumes) {
+            VolumeRecord volume = VolumeHandlers.withSnapshots(state, each);
+            volume.layers()
+                    .snapshotNamed(name)
+                    .ifPresent(snapshot -> found.add(new Found(state, volume, snapshot)));
+        }
+        if (found.isEmpty()) {
+            return Optional.empty();
+        }
+        Labels labels = Labels.ofNew(request.labels());
+        long times = found.stream().map(each -> each.snapshot().millis()).distinct().count();
+        new Creation()
+                .compare("its volumes", found.size() == volumes.size() && times == 1)
+                .compare(
+                        "labels",
+                        found.stream().allMatch(each -> labels.areIn(each.snapshot().labels())))
+                .requireMatch("snapshot " + name);
+        return Optional.of(found.stream().map(Found::view).toList());
+    }
+
     /** Snapshots all named volumes atomically. */
     List<SnapshotSchemas.Snapshot> create(SnapshotSchemas.CreateSnapshot request) {
         String name = request.name();
@@ -183,17 +235,19 @@ public final class SnapshotHandlers {
                     name == null ? "'name' is missing" : "'volumes' is missing",
                     "name the snapshot, and one volume or more");
         }
-        if (Set.copyOf(request.volumes()).size() < request.volumes().size()) {
-            throw ApiException.invalid(
-                    "a volume is named twice in " + request.volumes(), "name each once");
-        }
         ControlState near = control.newest();
         boolean isKnown = request.volumes().stream().allMatch(v -> near.volumeNamed(v).isPresent());
         ControlState state = isKnown ? near : control.current();
         List<VolumeRecord> of =
                 request.volumes().stream().map(v -> VolumeHandlers.named(state, v)).toList();
         long millis = System.currentTimeMillis();
-        ControlState made = change(of, held -> Command.TakeSnapshots.at(held, name, millis));
+        if (of.stream().map(VolumeRecord::id).distinct().count() < of.size()) {
+            throw ApiException.invalid(
+                    "a volume is named twice in " + request.volumes(), "name each once");
+        }
+        Labels labels = Labels.ofNew(request.labels());
+        ControlState made =
+                change(of, held -> labels.applyTo(Command.TakeSnapshots.at(held, name, millis)));
         if (!haveTheirNames(made, of)) {
             // The local view missed a rename through another node.
             of.forEach(volume -> delete(made, volume.id(), name));
@@ -272,17 +326,51 @@ public final class SnapshotHandlers {
     }
 
     /** Deletes a snapshot; its space is reclaimed in the background. */
-    void delete(String volume, String name) {
+    void delete(String volume, String name, boolean isDeferred) {
         Found found = find(volume, name);
-        control.submit(new Command.DeleteSnapshot(found.volume().id(), found.snapshot().layer()));
+        VolumeId id = found.volume().id();
+        long layer = found.snapshot().layer();
+        control.submit(
+                isDeferred
+                        ? new Command.DeferSnapshotDeletion(id, layer)
+                        : new Command.DeleteSnapshot(id, layer));
     }
 
-    /** Rolls a volume back; returns the safety snapshot of its former contents. */
+    /** Sets labels, and removes those that are null. */
+    private SnapshotSchemas.Snapshot label(
+            String volume, String name, VolumeSchemas.LabelVolume request) {
+        Labels labels = Labels.ofChange(request.labels());
+        Found found = find(volume, name);
+        control.submit(
+                new Command.LabelSnapshot(
+                        found.volume().id(),
+                        found.snapshot().layer(),
+                        labels.set(),
+                        labels.removed()));
+        return show(volume, name);
+    }
+
+    /**
+     * Rolls a volume back; returns the snapshot of its former contents, or the target if they are
+     * discarded.
+     */
     SnapshotSchemas.Snapshot rollBack(
             String volume, String name, SnapshotSchemas.RollBack request) {
         Found found = find(volume, name);
-        VolumeRecord record = found.volume();
+        VolumeRecord record = VolumeHandlers.named(found.state(), volume);
         long layer = found.snapshot().layer();
+        if (Boolean.TRUE.equals(request.discard())) {
+            if (request.keep() != null) {
+                throw ApiException.invalid(
+                        "both 'keep' and 'discard' are given", "give one of them");
+            }
+            change(
+                    List.of(record),
+                    held ->
+                            new Command.Revert(
+                                    record.id(), held.getOrDefault(record.id(), 0L), layer));
+            return found.view();
+        }
         long millis = System.currentTimeMillis();
         String keep =
                 request.keep() == null
@@ -313,27 +401,9 @@ public final class SnapshotHandlers {
         }
         ControlState state = control.current();
         SnapshotRecord newest = RewindTarget.snapshot(VolumeHandlers.named(state, name), to);
-        String kept = rollBack(name, newest.name(), new SnapshotSchemas.RollBack(null)).name();
+        String kept =
+                rollBack(name, newest.name(), new SnapshotSchemas.RollBack(null, null)).name();
         return new SnapshotSchemas.Rewound(
                 newest.name(), Instant.ofEpochMilli(newest.millis()).toString(), kept);
-    }
-
-    /** Creates a writable clone of a snapshot. */
-    VolumeSchemas.Volume clone(String volume, String name, SnapshotSchemas.CloneVolume request) {
-        String wanted = request.name();
-        if (wanted == null) {
-            throw ApiException.invalid("'name' is missing", "name the new volume");
-        }
-        Found found = find(volume, name);
-        AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
-        Command clone =
-                new Command.CloneVolume(
-                        wanted,
-                        found.volume().id(),
-                        found.snapshot().layer(),
-                        volumes.owner(found.state()),
-                        lun.fixed());
-        control.submit(lun.assign(clone));
-        return volumes.show(wanted);
     }
 }

@@ -2,6 +2,7 @@ package io.ashlar.node.api.volumes;
 
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,11 @@ public record AnyHostLun(int fixed, boolean isAutomatic) {
             throw ApiException.invalid("LUN " + lun, "give a LUN in 0 to " + Limits.LUN_MAX);
         }
         return new AnyHostLun(lun, false);
+    }
+
+    /** Whether an existing volume has the requested mapping to every host, if any. */
+    public boolean isMetBy(VolumeRecord volume) {
+        return isAutomatic ? volume.anyHostLun() >= 0 : fixed < 0 || fixed == volume.anyHostLun();
     }
 
     /** The command to submit for {@code create}, which was built with {@link #fixed}. */

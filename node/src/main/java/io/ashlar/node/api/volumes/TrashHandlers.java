@@ -4,6 +4,7 @@ import io.ashlar.api.VolumeSchemas;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits.Trashed;
 import io.ashlar.node.api.ApiException;
@@ -17,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Requests about volumes that were deleted and can still be restored. */
 public final class TrashHandlers {
-    private static final String ID = "id:";
+    private static final String ID = VolumeHandlers.ID;
 
     private final ControlAccess control;
     private final VolumeHandlers volumes;
@@ -29,6 +30,7 @@ public final class TrashHandlers {
 
     public void addRoutes(Routes routes) {
         routes.numbered("/v1/trash", r -> list(), VolumeSchemas.TrashedVolume::id);
+        routes.numbered("/v1/deleted-volumes", r -> listDeleted(), VolumeSchemas.DeletedVolume::id);
         routes.add(
                 "POST",
                 "/v1/trash/{volume}/restore",
@@ -51,8 +53,30 @@ public final class TrashHandlers {
         return trashed(state).stream().map(volume -> view(state, volume)).toList();
     }
 
+    /** Deleted volumes that are kept for their snapshots and clones. */
+    private List<VolumeSchemas.DeletedVolume> listDeleted() {
+        ControlState state = control.current();
+        return state.volumes().values().stream()
+                .filter(VolumeRecord::isDeleted)
+                .map(volume -> deletedView(state, volume))
+                .toList();
+    }
+
+    private static VolumeSchemas.DeletedVolume deletedView(
+            ControlState state, VolumeRecord volume) {
+        VolumeSchemas.TrashedVolume common = view(state, volume);
+        return new VolumeSchemas.DeletedVolume(
+                common.id(),
+                common.name(),
+                volume.identity(),
+                common.pool(),
+                common.deleted(),
+                volume.layers().snapshots().values().stream().map(SnapshotRecord::name).toList(),
+                state.clonesOf(volume.id(), 0).stream().map(VolumeHandlers::reference).toList());
+    }
+
     private static List<VolumeRecord> trashed(ControlState state) {
-        return state.volumes().values().stream().filter(VolumeRecord::isTrashed).toList();
+        return state.volumes().values().stream().filter(VolumeRecord::isInTrash).toList();
     }
 
     private static VolumeSchemas.TrashedVolume view(ControlState state, VolumeRecord volume) {

@@ -11,6 +11,7 @@ import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Projects;
@@ -30,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Requests about volumes. */
@@ -42,6 +45,12 @@ public final class VolumeHandlers {
     private static final String SYNC = "sync";
     public static final String REPLICATED = "replicated";
     private static final int ATTEMPTS = 3;
+
+    /** Precedes a volume's identity or a snapshot's id, in place of a name. */
+    public static final String ID = "id:";
+
+    private static final Pattern ID_REFERENCE =
+            Pattern.compile(ID + "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})");
 
     private final ControlAccess control;
     private final ClusterHandlers cluster;
@@ -70,14 +79,21 @@ public final class VolumeHandlers {
         routes.add(
                 "POST",
                 "/v1/volumes",
-                (r, p) -> ApiResponse.created(create(r.body(VolumeSchemas.CreateVolume.class))));
+                (r, p) -> createOrFind(r.body(VolumeSchemas.CreateVolume.class)));
         routes.get("/v1/volumes/{volume}", (r, p) -> ApiResponse.ok(show(p.get("volume"))));
         routes.add(
                 "DELETE",
                 "/v1/volumes/{volume}",
                 (r, p) -> {
                     ControlAccess.keepingMappings(
-                            r.flag("ifUnmapped"), () -> delete(p.get("volume"), r.flag("now")));
+                            r.flag("ifUnmapped"),
+                            () -> {
+                                if (r.flag("defer")) {
+                                    deferDeletion(p.get("volume"));
+                                } else {
+                                    delete(p.get("volume"), r.flag("now"));
+                                }
+                            });
                     return ApiResponse.empty();
                 });
         routes.add(
@@ -112,24 +128,7 @@ public final class VolumeHandlers {
     List<VolumeSchemas.Volume> list(ApiRequest request) {
         List<VolumeSchemas.Volume> all = cluster.views(control.current()).volumes();
         String labels = request.query("label");
-        return labels == null
-                ? all
-                : all.stream().filter(volume -> hasLabels(volume, labels)).toList();
-    }
-
-    /**
-     * @param wanted {@code KEY} or {@code KEY=VALUE}, separated by commas; all of them
-     */
-    private static boolean hasLabels(VolumeSchemas.Volume volume, String wanted) {
-        Map<String, String> labels = volume.labels() == null ? Map.of() : volume.labels();
-        for (String each : wanted.split(",")) {
-            int equals = each.indexOf('=');
-            String value = labels.get(equals < 0 ? each : each.substring(0, equals));
-            if (value == null || (equals >= 0 && !value.equals(each.substring(equals + 1)))) {
-                return false;
-            }
-        }
-        return true;
+        return all.stream().filter(volume -> Labels.match(volume.labels(), labels)).toList();
     }
 
     public VolumeSchemas.Volume show(String name) {
@@ -138,26 +137,94 @@ public final class VolumeHandlers {
         return cluster.views(state).volume(volume, fences.refused(state, volume.id()));
     }
 
+    /** Returns the UUID in {@code id:UUID}; empty for a name. */
+    public static Optional<UUID> idIn(String reference) {
+        Matcher matcher = ID_REFERENCE.matcher(reference);
+        return matcher.matches()
+                ? Optional.of(UUID.fromString(matcher.group(1)))
+                : Optional.empty();
+    }
+
+    private static Optional<VolumeRecord> identified(ControlState state, String reference) {
+        return idIn(reference)
+                .flatMap(id ->
+                        state.volumes().values().stream()
+                                .filter(v -> v.identity().equals(id))
+                                .findFirst());
+    }
+
+    /** How requests refer to a volume: a deleted one has no name. */
+    public static String reference(VolumeRecord volume) {
+        return volume.isDeleted() ? ID + volume.identity() : volume.name();
+    }
+
+    /** Like {@link #named}, but also finds a deleted volume that is kept for its snapshots. */
+    public static VolumeRecord withSnapshots(ControlState state, String name) {
+        return identified(state, name)
+                .filter(VolumeRecord::isDeleted)
+                .orElseGet(() -> named(state, name));
+    }
+
+    /** Finds a volume that is in use, by its name or as {@code id:IDENTITY}. */
     public static VolumeRecord named(ControlState state, String name) {
-        return state.volumeNamed(name)
+        return identified(state, name)
+                .filter(volume -> !volume.isTrashed())
+                .or(() -> state.volumeNamed(name))
                 .orElseThrow(() ->
                         ApiException.notFound(
                                 "there is no volume '" + name + "'",
                                 "list the volumes with 'ashlar volume list'"));
     }
 
+    private ApiResponse createOrFind(VolumeSchemas.CreateVolume request) {
+        return Creation.run(request.existOk(), () -> existing(request), () -> create(request));
+    }
+
+    private Optional<VolumeSchemas.Volume> existing(VolumeSchemas.CreateVolume request) {
+        ControlState state = control.current();
+        String name = name(request);
+        VolumeRecord volume = state.volumeNamed(name).orElse(null);
+        if (volume == null) {
+            return Optional.empty();
+        }
+        boolean isReplicated = volume.traits().durability() == Durability.REPLICATED;
+        new Creation()
+                .compare("size", volume.bytes() == bytes(request.size(), request.bytes()))
+                .compare("pool", volume.pool() == pool(state, request).id())
+                .compare("chunk size", volume.chunkBytes() == chunkBytes(request))
+                .compare("block size", volume.logicalBlockBytes() == logicalBlockBytes(request))
+                .compare(
+                        "encryption",
+                        volume.key().isPresent() == Boolean.TRUE.equals(request.encrypted()))
+                .compare("durability", isReplicated == isReplicated(request.durability()))
+                .compare(
+                        "its LUN for every host",
+                        AnyHostLun.of(request.anyHost(), request.lun()).isMetBy(volume))
+                .compare("labels", Labels.ofNew(request.labels()).areIn(volume.traits().labels()))
+                .compare("being a clone", volume.traits().origin().isEmpty())
+                .requireMatch("volume " + name);
+        return Optional.of(show(name));
+    }
+
+    private static Pool pool(ControlState state, VolumeSchemas.CreateVolume request) {
+        return pool(state, request.pool() == null ? POOL_DEFAULT : request.pool());
+    }
+
+    private static int logicalBlockBytes(VolumeSchemas.CreateVolume request) {
+        return request.logicalBlockBytes() == null ? 512 : request.logicalBlockBytes();
+    }
+
     public VolumeSchemas.Volume create(VolumeSchemas.CreateVolume request) {
         String name = name(request);
         long bytes = bytes(request.size(), request.bytes());
         int chunkBytes = chunkBytes(request);
-        int logicalBlockBytes =
-                request.logicalBlockBytes() == null ? 512 : request.logicalBlockBytes();
+        int logicalBlockBytes = logicalBlockBytes(request);
         if (logicalBlockBytes != 512 && logicalBlockBytes != Sizes.BLOCK_BYTES) {
             throw ApiException.invalid(
                     "logical blocks of " + logicalBlockBytes + " bytes", "use 512 or 4096");
         }
         ControlState state = control.current();
-        Pool pool = pool(state, request.pool() == null ? POOL_DEFAULT : request.pool());
+        Pool pool = pool(state, request);
         AnyHostLun lun = AnyHostLun.of(request.anyHost(), request.lun());
         Command.CreateVolume plain =
                 new Command.CreateVolume(
@@ -175,7 +242,12 @@ public final class VolumeHandlers {
                         ? new Command.CreateEncryptedVolume(plain, VolumeKey.create(keys.shared()))
                         : plain;
         control.submit(
-                lun.assign(isReplicated ? new Command.CreateReplicatedVolume(create) : create));
+                Labels.ofNew(request.labels())
+                        .applyTo(
+                                lun.assign(
+                                        isReplicated
+                                                ? new Command.CreateReplicatedVolume(create)
+                                                : create)));
         return show(name);
     }
 
@@ -204,7 +276,7 @@ public final class VolumeHandlers {
     }
 
     /** The requested size, given either as text or in bytes. */
-    static long bytes(@Nullable String size, @Nullable Long given) {
+    public static long bytes(@Nullable String size, @Nullable Long given) {
         if ((size == null) == (given == null)) {
             throw ApiException.invalid(
                     "neither or both of 'size' and 'bytes' are given", "give a size such as 1GiB");
@@ -285,8 +357,20 @@ public final class VolumeHandlers {
         ControlState state = control.current();
         if (!now && !state.settings().trash().isZero()) {
             trash(name);
-        } else if (!unmapping.deleteHeld(named(state, name))) {
-            change(name, v -> new Command.DeleteVolume(v.id(), v.accessEpoch()));
+        } else {
+            deleteBy(name, Command.DeleteVolume::new);
+        }
+    }
+
+    /** Deletes a volume permanently; its snapshots and clones remain. */
+    private void deferDeletion(String name) {
+        long millis = System.currentTimeMillis();
+        deleteBy(name, (id, epoch) -> new Command.DeferVolumeDeletion(id, epoch, millis));
+    }
+
+    private void deleteBy(String name, BiFunction<VolumeId, Long, Command> command) {
+        if (!unmapping.deleteHeld(named(control.current(), name), command)) {
+            change(name, v -> command.apply(v.id(), v.accessEpoch()));
         }
     }
 
@@ -299,7 +383,8 @@ public final class VolumeHandlers {
 
     /** A retried deletion finds its volume in the trash, where names need not be unique. */
     private static Optional<VolumeId> liveOrLastTrashed(ControlState state, String name) {
-        return state.volumeNamed(name)
+        return identified(state, name)
+                .or(() -> state.volumeNamed(name))
                 .or(() ->
                         state.volumes().values().stream()
                                 .filter(volume -> volume.name().equals(name))
@@ -315,27 +400,18 @@ public final class VolumeHandlers {
         if (wanted == null) {
             throw ApiException.invalid("'name' is missing", "give the volume's new name");
         }
-        change(name, v -> new Command.RenameVolume(v.id(), name, wanted));
+        change(
+                name,
+                v ->
+                        new Command.RenameVolume(
+                                v.id(), idIn(name).isPresent() ? v.name() : name, wanted));
         return show(wanted);
     }
 
     /** Sets labels, and removes those that are null. */
     VolumeSchemas.Volume label(String name, VolumeSchemas.LabelVolume request) {
-        if (request.labels() == null || request.labels().isEmpty()) {
-            throw ApiException.invalid(
-                    "'labels' is missing", "give keys with values, or with null to remove them");
-        }
-        TreeMap<String, String> labels = new TreeMap<>();
-        TreeSet<String> removed = new TreeSet<>();
-        for (Map.Entry<String, @Nullable String> label : request.labels().entrySet()) {
-            String value = label.getValue();
-            if (value == null) {
-                removed.add(label.getKey());
-            } else {
-                labels.put(label.getKey(), value);
-            }
-        }
-        change(name, v -> new Command.LabelVolume(v.id(), labels, removed));
+        Labels labels = Labels.ofChange(request.labels());
+        change(name, v -> new Command.LabelVolume(v.id(), labels.set(), labels.removed()));
         return show(name);
     }
 
