@@ -22,7 +22,8 @@ class ChangedChunksTest {
 
     @Test
     void aVolumeThatReturnsToThePoolMayHaveOtherChunksInTheGroup() {
-        List.of(1L, 1025L, 2L, 6L).forEach(index -> changes.onAppend(new ChunkId(VOLUME, 2, index)));
+        List.of(1L, 1025L, 2L, 6L)
+                .forEach(index -> changes.onAppend(new ChunkId(VOLUME, 2, index)));
         assertThat(changes.in(layer(2))).containsExactly(1L, 2L, 6L, 1025L);
     }
 

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.healing;
 
-import static io.ashlar.metadata.command.Outcome.Reason.IN_USE;
 import static io.ashlar.metadata.command.Outcome.Reason.INVALID;
+import static io.ashlar.metadata.command.Outcome.Reason.IN_USE;
 import static io.ashlar.metadata.command.Outcome.Reason.NOT_FOUND;
 import static io.ashlar.metadata.command.Outcome.Reason.STALE;
 import static org.assertj.core.api.Assertions.assertThat;

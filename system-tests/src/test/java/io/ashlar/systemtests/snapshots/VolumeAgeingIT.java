@@ -31,7 +31,8 @@ final class VolumeAgeingIT {
         return data;
     }
 
-    private static String snapshot(DevCluster cluster, String volume, String name) throws Exception {
+    private static String snapshot(DevCluster cluster, String volume, String name)
+            throws Exception {
         String request = "{\"volumes\": [\"%s\"], \"name\": \"%s\"}".formatted(volume, name);
         cluster.api(1).change("POST", "/v1/snapshots", request);
         return "/v1/volumes/" + volume + "/snapshots/" + name;
@@ -53,7 +54,8 @@ final class VolumeAgeingIT {
     void aThousandRollbacksKeepOnlyWhatWasSnapshotted(DevCluster cluster) throws Exception {
         int rounds = 1000;
         int lun = cluster.volume("rolled", "16MiB");
-        try (MultipathClient host = cluster.host("rolled", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
+        try (MultipathClient host =
+                cluster.host("rolled", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             for (int round = 0; round < rounds; round++) {
                 host.write((long) round * SECTORS, filled(BLOCK, 1 + round % 100));
                 String path = snapshot(cluster, "rolled", "s");
@@ -74,7 +76,10 @@ final class VolumeAgeingIT {
         String kept = cluster.api(1).get("/v1/deleted-volumes").path(0).path("identity").asString();
         delete(cluster, "/v1/volumes/id:" + kept + "/snapshots/last?defer=true");
         delete(cluster, "/v1/volumes/rolled-clone?defer=true");
-        Waiting.until("the source is purged", TIMEOUT, () -> cluster.api(1).get("/v1/deleted-volumes").isEmpty());
+        Waiting.until(
+                "the source is purged",
+                TIMEOUT,
+                () -> cluster.api(1).get("/v1/deleted-volumes").isEmpty());
     }
 
     @Test
@@ -82,7 +87,8 @@ final class VolumeAgeingIT {
         int mebibytes = 128;
         int lun = cluster.volume("trimmed", mebibytes + "MiB");
         long id = cluster.api(1).volume("trimmed").path("id").asLong();
-        try (MultipathClient host = cluster.host("trimmed", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
+        try (MultipathClient host =
+                cluster.host("trimmed", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             for (long at = 0; at < mebibytes; at++) {
                 host.write(at * MIB / 512, filled(MIB, 1));
             }
@@ -90,8 +96,13 @@ final class VolumeAgeingIT {
             assertThat(cluster.api(1).storedBlocks(id)).isEqualTo(mebibytes * MIB / BLOCK);
             host.discard(0, mebibytes * MIB / 512);
             long began = System.nanoTime();
-            Waiting.until("the blocks are freed", TIMEOUT, () -> cluster.api(1).storedBlocks(id) == 0);
-            Goal.atMost("time until trimmed blocks are freed", (System.nanoTime() - began) / 1e9, 30, "s");
+            Waiting.until(
+                    "the blocks are freed", TIMEOUT, () -> cluster.api(1).storedBlocks(id) == 0);
+            Goal.atMost(
+                    "time until trimmed blocks are freed",
+                    (System.nanoTime() - began) / 1e9,
+                    30,
+                    "s");
             assertThat(host.read(0, SECTORS)).isEqualTo(new byte[BLOCK]);
         }
     }
@@ -117,13 +128,17 @@ final class VolumeAgeingIT {
             String newer = snapshot(cluster, "wide", "newer");
 
             double before = sum(cluster, examined);
-            assertThat(cluster.api(1).get(newer + "/extents?from=older").path("extents")).hasSize(10);
+            assertThat(cluster.api(1).get(newer + "/extents?from=older").path("extents"))
+                    .hasSize(10);
             assertThat(sum(cluster, examined) - before).isEqualTo(10);
 
             String merged = "ashlar_groups_merged_bytes_total";
             double mergedBefore = sum(cluster, merged);
             delete(cluster, older);
-            Waiting.until("the layers are merged", TIMEOUT, () -> sum(cluster, merged) - mergedBefore >= 10 * BLOCK);
+            Waiting.until(
+                    "the layers are merged",
+                    TIMEOUT,
+                    () -> sum(cluster, merged) - mergedBefore >= 10 * BLOCK);
             assertThat(sum(cluster, examined) - before).isEqualTo(20);
             delete(cluster, newer);
         }
