@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Goal;
+import io.ashlar.systemtests.cluster.NodeApi;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
 import io.ashlar.systemtests.multipath.MultipathClient;
 import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,21 +27,28 @@ final class VolumeAgeingIT {
     private static final int MIB = 1 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    /** Shared, because each client keeps its connections open. */
+    private NodeApi api;
+
+    @BeforeEach
+    void connect(DevCluster cluster) {
+        api = cluster.api(1);
+    }
+
     private static byte[] filled(int bytes, int value) {
         byte[] data = new byte[bytes];
         Arrays.fill(data, (byte) value);
         return data;
     }
 
-    private static String snapshot(DevCluster cluster, String volume, String name)
-            throws Exception {
+    private String snapshot(String volume, String name) throws Exception {
         String request = "{\"volumes\": [\"%s\"], \"name\": \"%s\"}".formatted(volume, name);
-        cluster.api(1).change("POST", "/v1/snapshots", request);
+        api.change("POST", "/v1/snapshots", request);
         return "/v1/volumes/" + volume + "/snapshots/" + name;
     }
 
-    private static void delete(DevCluster cluster, String path) throws Exception {
-        cluster.api(1).change("DELETE", path, "");
+    private void delete(String path) throws Exception {
+        api.change("DELETE", path, "");
     }
 
     private static double sum(DevCluster cluster, String metric) throws Exception {
@@ -58,11 +67,11 @@ final class VolumeAgeingIT {
                 cluster.host("rolled", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             for (int round = 0; round < rounds; round++) {
                 host.write((long) round * SECTORS, filled(BLOCK, 1 + round % 100));
-                String path = snapshot(cluster, "rolled", "s");
+                String path = snapshot("rolled", "s");
                 host.write((long) round * 4 * SECTORS, filled(BLOCK, -1));
-                cluster.api(1).change("POST", path + "/rollback", "{\"keep\": \"kept\"}");
-                delete(cluster, path);
-                delete(cluster, "/v1/volumes/rolled/snapshots/kept");
+                api.change("POST", path + "/rollback", "{\"keep\": \"kept\"}");
+                delete(path);
+                delete("/v1/volumes/rolled/snapshots/kept");
             }
             for (int block = 0; block < 4 * rounds; block++) {
                 assertThat(host.read((long) block * SECTORS, SECTORS))
@@ -70,34 +79,33 @@ final class VolumeAgeingIT {
                         .isEqualTo(filled(BLOCK, block < rounds ? 1 + block % 100 : 0));
             }
         }
-        String path = snapshot(cluster, "rolled", "last");
-        cluster.api(1).change("POST", path + "/clone", "{\"name\": \"rolled-clone\"}");
-        delete(cluster, "/v1/volumes/rolled?defer=true");
-        String kept = cluster.api(1).get("/v1/deleted-volumes").path(0).path("identity").asString();
-        delete(cluster, "/v1/volumes/id:" + kept + "/snapshots/last?defer=true");
-        delete(cluster, "/v1/volumes/rolled-clone?defer=true");
+        String path = snapshot("rolled", "last");
+        api.change("POST", path + "/clone", "{\"name\": \"rolled-clone\"}");
+        delete("/v1/volumes/rolled?defer=true");
+        String kept = api.get("/v1/deleted-volumes").path(0).path("identity").asString();
+        delete("/v1/volumes/id:" + kept + "/snapshots/last?defer=true");
+        delete("/v1/volumes/rolled-clone?defer=true");
         Waiting.until(
-                "the source is purged",
-                TIMEOUT,
-                () -> cluster.api(1).get("/v1/deleted-volumes").isEmpty());
+                "the source is purged", TIMEOUT, () -> api.get("/v1/deleted-volumes").isEmpty());
     }
 
     @Test
     void aTrimFreesWhatADeletedSnapshotHeld(DevCluster cluster) throws Exception {
         int mebibytes = 128;
         int lun = cluster.volume("trimmed", mebibytes + "MiB");
-        long id = cluster.api(1).volume("trimmed").path("id").asLong();
+        long id = api.volume("trimmed").path("id").asLong();
         try (MultipathClient host =
                 cluster.host("trimmed", lun, MultipathOptions.DEFAULT, 1, 2, 3)) {
             for (long at = 0; at < mebibytes; at++) {
                 host.write(at * MIB / 512, filled(MIB, 1));
             }
-            delete(cluster, snapshot(cluster, "trimmed", "s"));
-            assertThat(cluster.api(1).storedBlocks(id)).isEqualTo(mebibytes * MIB / BLOCK);
-            host.discard(0, mebibytes * MIB / 512);
+            delete(snapshot("trimmed", "s"));
+            assertThat(api.storedBlocks(id)).isEqualTo(mebibytes * MIB / BLOCK);
+            for (long at = 0; at < mebibytes; at += 4) {
+                host.discard(at * MIB / 512, 4 * MIB / 512);
+            }
             long began = System.nanoTime();
-            Waiting.until(
-                    "the blocks are freed", TIMEOUT, () -> cluster.api(1).storedBlocks(id) == 0);
+            Waiting.until("the blocks are freed", TIMEOUT, () -> api.storedBlocks(id) == 0);
             Goal.atMost(
                     "time until trimmed blocks are freed",
                     (System.nanoTime() - began) / 1e9,
@@ -121,26 +129,25 @@ final class VolumeAgeingIT {
             for (long chunk = 0; chunk < chunks; chunk += 16) {
                 host.write(chunk * chunkSectors, sixteenChunks);
             }
-            String older = snapshot(cluster, "wide", "older");
+            String older = snapshot("wide", "older");
             for (long i = 0; i < 10; i++) {
                 host.write(i * 4999 * chunkSectors, filled(BLOCK, 2));
             }
-            String newer = snapshot(cluster, "wide", "newer");
+            String newer = snapshot("wide", "newer");
 
             double before = sum(cluster, examined);
-            assertThat(cluster.api(1).get(newer + "/extents?from=older").path("extents"))
-                    .hasSize(10);
+            assertThat(api.get(newer + "/extents?from=older").path("extents")).hasSize(10);
             assertThat(sum(cluster, examined) - before).isEqualTo(10);
 
             String merged = "ashlar_groups_merged_bytes_total";
             double mergedBefore = sum(cluster, merged);
-            delete(cluster, older);
+            delete(older);
             Waiting.until(
                     "the layers are merged",
                     TIMEOUT,
                     () -> sum(cluster, merged) - mergedBefore >= 10 * BLOCK);
             assertThat(sum(cluster, examined) - before).isEqualTo(20);
-            delete(cluster, newer);
+            delete(newer);
         }
     }
 }
