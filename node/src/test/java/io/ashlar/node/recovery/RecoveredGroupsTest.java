@@ -127,7 +127,8 @@ final class RecoveredGroupsTest {
 
                 metadata.apply(new Command.ReleaseVolumes(List.of(db)));
                 metadata.apply(new Command.FinishRecovery());
-                await(() -> layers(stored).equals(List.of(new Survey.Layer(db, 2, 0))));
+                // The visible block is merged into the first layer, over the one that it shadowed.
+                await(() -> layers(stored).equals(List.of(new Survey.Layer(db, 1, 0))));
                 groups.stop();
             }
             assertThat(bugs).isEmpty();
