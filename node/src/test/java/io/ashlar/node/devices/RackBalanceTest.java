@@ -2,6 +2,8 @@ package io.ashlar.node.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -10,8 +12,14 @@ final class RackBalanceTest {
     private static final double USABLE_MIN = 0.9;
     private static final double MOVES_MAX = 1.2;
 
+    @Test
+    void aRackOfTwelveTakesOneMoreNode() {
+        mostOfTheRawSpaceIsUsableAndGrowthMovesLittle(12, 1);
+    }
+
+    @Tag("rack")
     @ParameterizedTest(name = "{0} nodes, then {1} more")
-    @CsvSource({"12, 1", "12, 12", "60, 3"})
+    @CsvSource({"12, 12", "60, 3"})
     void mostOfTheRawSpaceIsUsableAndGrowthMovesLittle(int nodes, int added) {
         ModelRack rack = new ModelRack(nodes);
         double before = rack.usableShare();
