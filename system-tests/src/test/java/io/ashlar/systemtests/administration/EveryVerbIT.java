@@ -75,6 +75,16 @@ final class EveryVerbIT {
         cluster.destroy();
     }
 
+    private static void projects(Verbs verbs) throws Exception {
+        verbs.run("project create", "acme", "--capacity", "1GiB");
+        verbs.run("project set", "acme", "--volumes", "2");
+        verbs.run("project add-host", "acme", HOST);
+        assertThat(verbs.run("project show", "acme").at("/used/hosts").asInt()).isEqualTo(1);
+        assertThat(verbs.run("project list")).hasSize(1);
+        verbs.run("project remove-host", "acme", HOST);
+        verbs.run("project delete", "acme");
+    }
+
     private static void upgrade(Verbs verbs) throws Exception {
         assertThat(verbs.run("upgrade status").path("phase").asString()).isEqualTo("CURRENT");
         int active = verbs.run("upgrade finalize").path("active").asInt();
@@ -206,6 +216,9 @@ final class EveryVerbIT {
         verbs.run("volume unmap", "data", "--any-host");
         verbs.run("host-group remove", "esx", HOST);
         verbs.run("host-group delete", "esx");
+        verbs.run("host fence", HOST);
+        verbs.run("host unfence", HOST);
+        projects(verbs);
         verbs.run("host delete", HOST);
     }
 
