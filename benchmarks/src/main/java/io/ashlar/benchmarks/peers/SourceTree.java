@@ -31,7 +31,7 @@ final class SourceTree {
 
     /**
      * @param version of any store
-     * @throws BenchmarkException if nobody could build that version again
+     * @throws BenchmarkException if that version is not reproducible
      */
     static void checkPublishable(String version) {
         if (!isPublishable(version)) {

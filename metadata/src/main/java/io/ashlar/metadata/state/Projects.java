@@ -21,8 +21,7 @@ public record Projects(SortedMap<String, Project> all, SortedMap<String, String>
     /**
      * A project.
      *
-     * @param index the log index of its creation, which tells it from a deleted one of the same
-     *     name
+     * @param index the log index of its creation; it differs if the name is reused
      */
     public record Project(long index, ProjectAmounts quotas) {}
 
