@@ -2,6 +2,7 @@ package io.ashlar.cli.setup;
 
 import io.ashlar.common.DataMemory;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,8 @@ public final class NodeJvm {
     private static final long LARGE_HEAP_BYTES = 2L << 30;
     private static final Pattern COLLECTOR =
             Pattern.compile("-XX:\\+Use(Serial|Parallel|G1|Z|Shenandoah)GC");
+    private static final Pattern CLASS_SHARING =
+            Pattern.compile("^-Xshare|^-XX:(AOT|Shared|DumpLoadedClassList|ArchiveClassesAtExit)");
 
     /**
      * Its pauses do not grow with the live data (docs/figures.md, "Garbage collection"). It would
@@ -66,6 +69,20 @@ public final class NodeJvm {
         all.add("--sun-misc-unsafe-memory-access=allow"); // for the Netty inside Ratis
         all.addAll(options);
         return java(all, "io.ashlar.node.Main", "--config", configuration.toString());
+    }
+
+    /**
+     * The options that make a node use a package's AOT cache, which was trained with ZGC. If the
+     * cache does not fit, the JVM ignores it silently.
+     *
+     * @param options the operator's; the JVM refuses a cache beside other options for class sharing
+     */
+    static List<String> cacheOptions(Path cache, String heap, List<String> options) {
+        return isLarge(heap)
+                        && Files.isRegularFile(cache)
+                        && options.stream().noneMatch(CLASS_SHARING.asPredicate())
+                ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off")
+                : List.of();
     }
 
     /** Parses a number with the suffix m or g. */

@@ -49,8 +49,11 @@ public final class RunCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--heap is a size such as 768m or 4g, not '" + heap + "'");
         }
-        List<String> command =
-                NodeJvm.node(config.file.toAbsolutePath(), heap == null ? sized() : heap, options);
+        String size = heap == null ? sized() : heap;
+        Path cache = Path.of(System.getProperty("ashlar.serviceCache", ""));
+        List<String> all = new ArrayList<>(NodeJvm.cacheOptions(cache, size, options));
+        all.addAll(options);
+        List<String> command = NodeJvm.node(config.file.toAbsolutePath(), size, all);
         if (isDryRun) {
             PrintWriter out = spec.commandLine().getOut();
             command.forEach(out::println);

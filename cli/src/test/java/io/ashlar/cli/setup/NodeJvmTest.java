@@ -2,9 +2,12 @@ package io.ashlar.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Every node gets exactly one garbage collector, and real servers a concurrent one. */
 final class NodeJvmTest {
@@ -19,6 +22,17 @@ final class NodeJvmTest {
         assertThat(collectors("768m")).containsExactly("-XX:+UseParallelGC");
         assertThat(collectors("14G")).containsExactly("-XX:+UseZGC");
         assertThat(collectors(HeapSize.of(0, 4L << 30).option())).containsExactly("-XX:+UseZGC");
+    }
+
+    @Test
+    void thePackagesCacheIsUsedWhereTheJvmAcceptsIt(@TempDir Path directory) throws IOException {
+        Path cache = directory.resolve("node.aot");
+        assertThat(NodeJvm.cacheOptions(cache, "4g", List.of())).isEmpty();
+
+        Files.createFile(cache);
+        assertThat(NodeJvm.cacheOptions(cache, "4g", List.of())).contains("-XX:AOTCache=" + cache);
+        assertThat(NodeJvm.cacheOptions(cache, "768m", List.of())).isEmpty();
+        assertThat(NodeJvm.cacheOptions(cache, "4g", List.of("-Xshare:off"))).isEmpty();
     }
 
     @Test
