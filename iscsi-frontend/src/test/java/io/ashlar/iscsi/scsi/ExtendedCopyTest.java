@@ -2,6 +2,7 @@ package io.ashlar.iscsi.scsi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.common.Naa;
 import io.ashlar.common.Payload;
 import io.ashlar.iscsi.RamVolumeService;
 import io.ashlar.iscsi.SessionRules;
@@ -53,7 +54,7 @@ final class ExtendedCopyTest {
         device[5] = Designators.TYPE_NAA;
         device[7] = 16;
         LogicalUnit unit = nexus.units().get(lun);
-        byte[] name = Designators.naa(unit.volume().identity());
+        byte[] name = Naa.of(unit.volume().identity());
         System.arraycopy(name, 0, device, 8, name.length);
         Cdb.put32(device, 28, unit.blockBytes());
         return device;

@@ -1,5 +1,6 @@
 package io.ashlar.iscsi.scsi.copy;
 
+import io.ashlar.common.Naa;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.Designators;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
@@ -159,7 +160,7 @@ public record CopyList(int listId, List<Extent> extents) {
     private static boolean isNamed(UUID identity, int codeSet, int type, byte[] designator) {
         return type == Designators.TYPE_NAA
                 && codeSet == Designators.BINARY
-                && Arrays.equals(designator, Designators.naa(identity));
+                && Arrays.equals(designator, Naa.of(identity));
     }
 
     private static Extent extent(byte[] list, int at, int end, List<LogicalUnit> devices)

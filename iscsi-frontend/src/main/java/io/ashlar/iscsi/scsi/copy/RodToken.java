@@ -1,5 +1,6 @@
 package io.ashlar.iscsi.scsi.copy;
 
+import io.ashlar.common.Naa;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
 import io.ashlar.iscsi.scsi.block.Capacity;
@@ -123,7 +124,7 @@ final class RodToken {
 
     /** A designator by NAA, as in VPD page 83h. */
     private static void putName(byte[] token, int at, int association, UUID identity) {
-        byte[] naa = Designators.naa(identity);
+        byte[] naa = Naa.of(identity);
         token[at] = Designators.BINARY;
         token[at + 1] = (byte) (association | Designators.TYPE_NAA);
         token[at + 3] = (byte) naa.length;

@@ -1,5 +1,6 @@
 package io.ashlar.iscsi.scsi.inquiry;
 
+import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.iscsi.scsi.block.CompareAndWrites;
 import io.ashlar.iscsi.scsi.block.Transfers;
@@ -151,7 +152,7 @@ final class VitalProductData {
         byte[] number = new byte[4];
         Cdb.put16(number, 2, node);
         ByteArrayOutputStream page = new ByteArrayOutputStream();
-        designator(page, Designators.BINARY, Designators.TYPE_NAA, Designators.naa(identity));
+        designator(page, Designators.BINARY, Designators.TYPE_NAA, Naa.of(identity));
         designator(page, ASCII, TYPE_T10_VENDOR, vendor);
         designator(page, Designators.BINARY, PORT | TYPE_RELATIVE_PORT, number);
         designator(page, Designators.BINARY, PORT | TYPE_PORT_GROUP, number);
