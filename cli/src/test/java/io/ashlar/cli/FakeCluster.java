@@ -58,6 +58,12 @@ public final class FakeCluster implements AutoCloseable {
     /** What an import has written. */
     public byte[] imported = new byte[0];
 
+    /** What each import has written, by volume. */
+    public final Map<String, byte[]> importedByVolume = new HashMap<>();
+
+    /** Fixed responses, by path. */
+    public final Map<String, String> answers = new HashMap<>();
+
     /** How far an import is that was interrupted. */
     public long importedBytes;
 
@@ -108,10 +114,15 @@ public final class FakeCluster implements AutoCloseable {
         }
         Matcher snapshot = SNAPSHOT.matcher(path);
         Matcher target = IMPORT.matcher(path);
-        if (snapshot.matches()) {
+        if (answers.containsKey(path)) {
+            answer(exchange, 200, answers.get(path));
+        } else if (snapshot.matches()) {
             snapshot(exchange, method, snapshot.group(1), snapshot.group(2), query);
         } else if (target.matches()) {
             imports(exchange, target.group(2), query, body);
+            if (target.group(2) == null) {
+                importedByVolume.put(target.group(1), imported);
+            }
         } else if (path.equals("/v1/stream-keys")) {
             boolean hasKey = keys.newest().isPresent();
             String made = hasKey ? streamKey(StreamKey.create(keys)) : refusal();

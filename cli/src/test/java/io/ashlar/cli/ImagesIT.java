@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Images as other programs write them: the volume has their disk, or the advice leads there. */
 @Tag("interfaces")
+@Tag("needs.openssl")
 @Tag("needs.qemu-utils")
 @Tag("needs.xz-utils")
 @Tag("needs.zstd")
@@ -107,6 +108,96 @@ class ImagesIT {
         shell("qemu-img convert -f raw -O " + format + " disk 'an, image'");
         assertThat(importFile("an, image")).as(cluster.err.toString()).isZero();
         assertImported();
+    }
+
+    /** Writes {@code vm.ovf}, with a disk for each file. */
+    private void describe(String... hrefs) throws IOException {
+        StringBuilder xml = new StringBuilder("<Envelope>");
+        for (String href : hrefs) {
+            xml.append(
+                    "<File id='%1$s' href='%1$s'/><Disk diskId='%1$s' fileRef='%1$s' capacity='%2$s'/>"
+                            .formatted(href, DISK_BYTES));
+        }
+        Files.writeString(files.resolve("vm.ovf"), xml + "</Envelope>");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ustar  | vmdk -o subformat=streamOptimized   | d.vmdk",
+                "v7     | vmdk                                | d.vmdk",
+                "oldgnu | qcow2                               | d",
+                "gnu    | vpc -o subformat=fixed,force_size=on | d.vhd",
+                "pax    | raw                                 | d.img"
+            })
+    void theDiskOfAnOvaIsImported(String tar, String format, String name) throws Exception {
+        Arrays.fill(disk, MIB, 2 * MIB, (byte) 0);
+        Files.write(files.resolve("disk"), disk);
+        // These two have extended headers for long names and for sparse members.
+        boolean isExtended = tar.matches("gnu|pax");
+        String file = (isExtended ? "long".repeat(30) : "") + name;
+        describe(file);
+        shell(
+                ("qemu-img convert -f raw -O %2$s disk %3$s; openssl sha256 vm.ovf %3$s > vm.mf;"
+                                + " tar --format=%1$s %4$s -cf vm.ova vm.ovf vm.mf %3$s")
+                        .formatted(tar, format, file, isExtended ? "--sparse" : ""));
+        assertThat(importFile("vm.ova")).as(cluster.err.toString()).isZero();
+        assertThat(cluster.err.toString()).isEmpty();
+        assertImported();
+        shell("! ls .ashlar-*");
+    }
+
+    /** The ustar size field ends at 8 GiB. Both disks are read, and the index seeks past them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gnu", "pax"})
+    void anOvaMemberMayExceed8GiB(String tar) throws Exception {
+        describe("a.vmdk", "b.vmdk");
+        shell(
+                "qemu-img convert -O vmdk -o subformat=streamOptimized disk b.vmdk; cp b.vmdk a.vmdk;"
+                        + " truncate -s 8200M a.vmdk; tar -b 2048 --format="
+                        + tar
+                        + " -cf - vm.ovf a.vmdk b.vmdk"
+                        + " | dd of=vm.ova bs=1M iflag=fullblock conv=sparse status=none");
+        assertThat(importFile("vm.ova", "--all-disks")).as(cluster.err.toString()).isZero();
+        assertThat(cluster.importedByVolume).containsEntry("v-1", disk).containsEntry("v-2", disk);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "qemu-img create -q -f qcow2 -b $PWD/disk -F raw d          | only the changes",
+                "qemu-img create -q -f qcow2 -o data_file=$PWD/other d 3M   | in other files",
+                "qemu-img create -q -f vmdk -o subformat=monolithicFlat d 3M | in other files",
+                "qemu-img convert -O vmdk disk b; qemu-img create -q -f vmdk -b $PWD/b -F vmdk d | depends on another",
+                "ln -s $PWD/disk d                                          | is a link"
+            })
+    void anOvaCannotReferToLocalFiles(String create, String message) throws Exception {
+        describe("d");
+        shell(create + "; tar -cf vm.ova vm.ovf d");
+        assertThat(importFile("vm.ova")).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains(message);
+        assertThat(cluster.changes).isEmpty();
+    }
+
+    /** QEMU writes no footer, so only its grain tables show that the last grains are missing. */
+    @Test
+    void aVmdkThatLostItsGrainsIsRefused() throws Exception {
+        describe("d");
+        shell(
+                "qemu-img convert -O vmdk -o subformat=streamOptimized disk d; truncate -s 64K d;"
+                        + " tar -cf vm.ova vm.ovf d");
+        assertThat(importFile("vm.ova")).isEqualTo(1);
+        assertThat(cluster.err.toString()).contains("do not match its data");
+        assertThat(cluster.changes.getLast()).startsWith("DELETE");
+    }
+
+    @Test
+    void theAdviceForACompressedOvaWorks() throws Exception {
+        describe("d.img");
+        theAdviceOfARefusalWorks(
+                "cp disk d.img; tar --zstd -cf vm.zst vm.ovf d.img", "vm.zst", null);
     }
 
     /** Protects the end of disks: most creators' geometry is less than the disk. */

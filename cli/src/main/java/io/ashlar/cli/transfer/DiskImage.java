@@ -1,6 +1,7 @@
 package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Shell;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -96,7 +97,7 @@ final class DiskImage {
                             + ", not a disk; unpack it, and import the disk that is in it: "
                             + kind.program()
                             + " "
-                            + TypedCommand.quote(file.toString())
+                            + Shell.quote(file.toString())
                             + OR_PLAIN);
         }
         return byQemu(kind, file);
@@ -157,7 +158,7 @@ final class DiskImage {
     }
 
     /** Prefers the image's directory, which is likely to have enough space. */
-    private static Path besides(Path image) throws IOException {
+    static Path besides(Path image) throws IOException {
         Path directory = image.toAbsolutePath().getParent();
         return directory != null && Files.isWritable(directory)
                 ? Files.createTempFile(directory, ".ashlar-", ".raw")
@@ -167,8 +168,7 @@ final class DiskImage {
     // ---- compressed files
 
     private CliException compressed(ImageKind kind) {
-        String unpack =
-                kind.program() + (file == null ? "" : " " + TypedCommand.quote(file.toString()));
+        String unpack = kind.program() + (file == null ? "" : " " + Shell.quote(file.toString()));
         String missing = "";
         ImageKind inner = null;
         if (file != null && bytes != RawSource.UNKNOWN) {
@@ -180,7 +180,9 @@ final class DiskImage {
             }
         }
         String how;
-        if (inner == ImageKind.TAR) {
+        if (inner == ImageKind.OVA) {
+            how = "so unpack it on its way: " + unpack + " | " + typed.with("-");
+        } else if (inner == ImageKind.TAR) {
             how =
                     "not a disk; unpack it, and import the disk that is in it: "
                             + unpack
@@ -193,7 +195,7 @@ final class DiskImage {
                             + " in it; unpack that first: "
                             + unpack
                             + " > "
-                            + TypedCommand.quote(unpacked.toString())
+                            + Shell.quote(unpacked.toString())
                             + " && "
                             + typed.with(unpacked.toString());
         } else {
@@ -216,8 +218,12 @@ final class DiskImage {
         Process process =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try (InputStream in = process.getInputStream()) {
-            ImageKind kind = ImageKind.of(in.readNBytes(VhdFooter.BYTES), new byte[0]);
-            return kind == null && isFixedVhd(in, file) ? ImageKind.VHD : kind;
+            byte[] start = in.readNBytes(RawSource.START_BYTES);
+            ImageKind kind = ImageKind.of(start, new byte[0]);
+            if (kind == ImageKind.TAR && OvaArchive.startsWithDescriptor(start)) {
+                return ImageKind.OVA;
+            }
+            return kind == null && isFixedVhd(start, in, file) ? ImageKind.VHD : kind;
         } finally {
             process.destroy();
         }
@@ -227,9 +233,9 @@ final class DiskImage {
      * A fixed VHD is only recognizable by its footer. If the scan takes too long, the file name
      * decides.
      */
-    private static boolean isFixedVhd(InputStream in, Path file) throws IOException {
+    private static boolean isFixedVhd(byte[] start, InputStream in, Path file) throws IOException {
         long deadline = System.nanoTime() + SCAN_MAX.toNanos();
-        byte[] end = new byte[0];
+        byte[] end = start;
         for (byte[] piece = in.readNBytes(PIECE_BYTES);
                 piece.length > 0;
                 piece = in.readNBytes(PIECE_BYTES)) {

@@ -42,7 +42,9 @@ enum ImageKind {
     BZIP2("compressed", Extraction.FILTER, "bzip2 -dc", 0, "BZh?1AY&SY"),
     LZ4("compressed", Extraction.FILTER, "lz4 -dc", 0, "\u0004\"M\u0018"),
     LZIP("compressed", Extraction.FILTER, "lzip -dc", 0, "LZIP"),
-    TAR("a tar archive (OVA files are, too)", Extraction.ARCHIVE, "tar -xvkf", 0),
+    TAR("a tar archive", Extraction.ARCHIVE, "tar -xvkf", 0),
+    /** Has no signature of its own: a tar archive whose members tell. */
+    OVA("an OVA", Extraction.ARCHIVE, "tar -xvkf", 0),
     ZIP("a zip archive", Extraction.ARCHIVE, "unzip", 0, "PK\u0003\u0004"),
     SEVEN_ZIP("a 7z archive", Extraction.ARCHIVE, "7z x", 0, "7z\u00BC\u00AF\u0027\u001C"),
     RAR("a rar archive", Extraction.ARCHIVE, "unrar x", 0, "Rar!\u001A\u0007"),
@@ -108,7 +110,7 @@ enum ImageKind {
                 }
             }
         }
-        String text = text(start);
+        String text = text(start, TEXT_BYTES_MAX);
         if (isVmdkDescriptor(text)) {
             return VMDK;
         }
@@ -144,11 +146,11 @@ enum ImageKind {
     }
 
     /** The beginning as text, without a byte order mark. */
-    private static String text(byte[] start) {
+    static String text(byte[] start, int bytesMax) {
         int mark = start.length < 2 ? 0 : ((start[0] & 0xFF) << 8) | (start[1] & 0xFF);
         Charset charset =
                 mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-        String text = new String(start, 0, Math.min(start.length, TEXT_BYTES_MAX), charset);
+        String text = new String(start, 0, Math.min(start.length, bytesMax), charset);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 

@@ -4,8 +4,6 @@ import io.ashlar.api.HostSchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.cli.client.ApiClient;
-import io.ashlar.cli.client.RetryingClient;
-import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.text.Progress;
@@ -48,6 +46,8 @@ final class Import {
      * @param encrypted whether to encrypt the volume; null to follow the stream
      * @param isPlain whether to treat the input as raw even if it looks like an image or a stream
      * @param isZeroRest whether a pipe may end early, leaving zeros
+     * @param disk the disk of an OVA to import; null for its only disk
+     * @param isAllDisks whether each disk of an OVA becomes a volume
      * @param typed the user's command line, for remedies
      */
     record Wanted(
@@ -58,6 +58,8 @@ final class Import {
             @Nullable Boolean encrypted,
             boolean isPlain,
             boolean isZeroRest,
+            @Nullable String disk,
+            boolean isAllDisks,
             TypedCommand typed) {}
 
     /**
@@ -69,19 +71,17 @@ final class Import {
     record Result(JsonNode answer, String text) {}
 
     private final ApiClient client;
-    private final RetryingClient retrying;
     private final PrintWriter err;
     private final Confirmation confirmation;
     private final Wanted wanted;
-    private final String path;
+    private final ImportTarget target;
 
     Import(ApiClient client, PrintWriter err, Confirmation confirmation, Wanted wanted) {
         this.client = client;
-        this.retrying = new RetryingClient(client);
         this.err = err;
         this.confirmation = confirmation;
         this.wanted = wanted;
-        this.path = "/v1/volumes/" + ApiClient.segment(wanted.volume()) + "/import";
+        this.target = new ImportTarget(client, err, wanted.volume());
     }
 
     Result fromFile(Path file) {
@@ -117,6 +117,16 @@ final class Import {
         InputStream all =
                 new BufferedInputStream(
                         new SequenceInputStream(new ByteArrayInputStream(start), in), 1 << 16);
+        if (!wanted.isPlain() && OvaArchive.isTar(start)) {
+            var ova = new OvaImport(client, err, wanted, name, confirmation.isDryRun());
+            Result result = ova.run(start, all, bytes == RawSource.UNKNOWN ? null : file);
+            if (result != null) {
+                return result;
+            }
+        } else if (wanted.disk() != null || wanted.isAllDisks()) {
+            throw CliException.failed(
+                    name + " is not read as an OVA; leave out --disk and --all-disks");
+        }
         if (StreamReader.isStream(start) && !wanted.isPlain()) {
             return fromStream(all, name, bytes == RawSource.UNKNOWN);
         }
@@ -164,15 +174,15 @@ final class Import {
                         wanted.resume(),
                         encrypted);
         if (confirmation.isDryRun()) {
-            return tried(request);
+            return target.tried(request);
         }
         if (header.base().isPresent()) {
             askForHosts();
         }
-        SnapshotSchemas.Import begun = begin(request);
-        Thread atEnd = tellAtEnd();
+        SnapshotSchemas.Import begun = target.begin(request);
+        Thread atEnd = ImportTarget.atShutdown(target::printResumeHint);
         Progress progress = new Progress(err, begun.position(), header.volumeBytes());
-        try (VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
+        try (VolumeWriter writer = target.writer(begun, progress)) {
             boolean isOver = false;
             while (!isOver) {
                 switch (reader.next()) {
@@ -188,25 +198,25 @@ final class Import {
         } catch (EOFException e) {
             progress.end();
             if (isPipe) {
-                printResumeHint();
+                target.printResumeHint();
                 throw CliException.failed(
                         "the stream is truncated; none of it was applied to volume "
                                 + wanted.volume());
             }
-            cancel();
+            target.cancel();
             throw refused(name, e);
         } catch (WireFormatException e) {
             progress.end();
-            cancel();
+            target.cancel();
             throw refused(name, e);
         } catch (CliException e) {
             progress.end();
-            printResumeHint();
+            target.printResumeHint();
             throw e;
         } finally {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         }
-        return finish(
+        return target.finish(
                 new SnapshotSchemas.FinishImport(
                         begun.stream(), header.snapshot().name(), header.snapshot().id()),
                 name,
@@ -241,47 +251,34 @@ final class Import {
             throw CliException.failed(
                     contents.name() + " does not tell how large the volume is to be; add --size");
         }
-        long whole = (bytes + Sizes.BLOCK_BYTES - 1) / Sizes.BLOCK_BYTES * Sizes.BLOCK_BYTES;
+        long whole = ImportTarget.wholeBlocks(bytes);
         if (contents.bytes() > whole) {
             throw CliException.failed(contents.name() + " is refused: " + tooLong(whole));
         }
-        UUID stream =
-                UUID.nameUUIDFromBytes(
-                        ("raw/" + whole + "/" + contents.fingerprint())
-                                .getBytes(StandardCharsets.UTF_8));
-        var request =
-                new SnapshotSchemas.BeginImport(
-                        stream,
-                        whole,
-                        null,
-                        wanted.pool(),
-                        null,
-                        null,
-                        wanted.resume(),
-                        wanted.encrypted());
+        var request = ImportTarget.newVolume(wanted, whole, contents.fingerprint());
         if (confirmation.isDryRun()) {
-            return tried(request);
+            return target.tried(request);
         }
-        SnapshotSchemas.Import begun = begin(request);
-        Thread atEnd = tellAtEnd();
+        SnapshotSchemas.Import begun = target.begin(request);
+        Thread atEnd = ImportTarget.atShutdown(target::printResumeHint);
         Progress progress = new Progress(err, begun.position(), whole);
         try (InputStream in = open(contents, begun);
-                VolumeWriter writer = new VolumeWriter(retrying, path, begun, progress)) {
+                VolumeWriter writer = target.writer(begun, progress)) {
             long came = copy(in, writer, begun.position(), contents, whole);
             writer.finish();
             checkLength(contents, came);
         } catch (WireFormatException e) {
             progress.end();
-            cancel();
+            target.cancel();
             throw refused(contents.name(), e);
         } catch (CliException | IOException e) {
             progress.end();
-            printResumeHint();
+            target.printResumeHint();
             throw e;
         } finally {
             Runtime.getRuntime().removeShutdownHook(atEnd);
         }
-        return finish(
+        return target.finish(
                 new SnapshotSchemas.FinishImport(begun.stream(), null, null),
                 contents.name(),
                 progress.end());
@@ -385,19 +382,6 @@ final class Import {
 
     // ---- the volume
 
-    /** A dry run: checks the start of the import, not its data. */
-    private Result tried(SnapshotSchemas.BeginImport request) {
-        JsonNode answer = client.change("POST", path + "?dryRun=true", request);
-        String what =
-                request.base() == null
-                        ? "make volume " + wanted.volume()
-                        : "keep hosts from using volume "
-                                + wanted.volume()
-                                + ", and bring it up to snapshot "
-                                + request.snapshot();
-        return new Result(answer, Confirmation.would(new Confirmation.Action(what, false)));
-    }
-
     /**
      * Asks for confirmation if the volume is mapped, because its hosts get errors during the
      * import.
@@ -418,59 +402,5 @@ final class Import {
                             .formatted(wanted.volume(), hosts);
             confirmation.confirm(new Confirmation.Action(what, true));
         }
-    }
-
-    /** Repeats the request until the volume is ready; an increment's base is compared first. */
-    private SnapshotSchemas.Import begin(SnapshotSchemas.BeginImport first) {
-        SnapshotSchemas.BeginImport request = first;
-        while (true) {
-            SnapshotSchemas.Import begun =
-                    Views.of(client.change("POST", path, request), SnapshotSchemas.Import.class);
-            if (begun.isReady()) {
-                return begun;
-            }
-            request =
-                    new SnapshotSchemas.BeginImport(
-                            first.stream(),
-                            first.bytes(),
-                            first.logicalBlockBytes(),
-                            first.pool(),
-                            first.base(),
-                            first.snapshot(),
-                            true,
-                            first.encrypted());
-        }
-    }
-
-    private Result finish(SnapshotSchemas.FinishImport request, String name, String summary) {
-        return new Result(
-                client.change("POST", path + "/finish", request),
-                "volume %s has what %s brought: %s%n".formatted(wanted.volume(), name, summary));
-    }
-
-    private void cancel() {
-        try {
-            client.change("DELETE", path, null);
-        } catch (CliException e) {
-            printResumeHint();
-            throw e;
-        }
-    }
-
-    private Thread tellAtEnd() {
-        Thread atEnd = Thread.ofPlatform().unstarted(this::printResumeHint);
-        Runtime.getRuntime().addShutdownHook(atEnd);
-        return atEnd;
-    }
-
-    private void printResumeHint() {
-        err.println(
-                "ashlar: not finished, and no host can use volume "
-                        + wanted.volume()
-                        + " until it is; repeat the command with --resume to continue, or cancel"
-                        + " it with 'ashlar volume import --cancel "
-                        + wanted.volume()
-                        + "'");
-        err.flush();
     }
 }

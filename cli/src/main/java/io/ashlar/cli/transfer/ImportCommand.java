@@ -43,7 +43,7 @@ public final class ImportCommand implements Runnable {
             index = "0",
             paramLabel = "FILE",
             description =
-                    "A stream, a raw disk image, a block device, or an image that qemu-img"
+                    "A stream, a raw disk image, a block device, an OVA, or an image that qemu-img"
                             + " supports (qcow2, VMDK, VHD, VHDX, VDI); '-' for standard input."
                             + " With --cancel, the volume.")
     private String file = "";
@@ -93,6 +93,17 @@ public final class ImportCommand implements Runnable {
                             + " encrypted stream.")
     private @Nullable Boolean encrypted;
 
+    @Option(
+            names = "--disk",
+            paramLabel = "DISK",
+            description = "The disk of an OVA to import: its number, id or file name.")
+    private @Nullable String disk;
+
+    @Option(
+            names = "--all-disks",
+            description = "Import every disk of an OVA, as VOLUME-1, VOLUME-2 and so on.")
+    private boolean allDisks;
+
     @Option(names = "--resume", description = "Resume an interrupted import.")
     private boolean resume;
 
@@ -113,10 +124,15 @@ public final class ImportCommand implements Runnable {
             cancelImport(file);
             return;
         }
+        if (allDisks && (disk != null || size != null)) {
+            throw connection.usage("--all-disks excludes --disk and --size; leave one out");
+        }
         var typed =
                 new TypedCommand(spec.root().commandLine().getParseResult().originalArgs(), file);
         var wanted =
-                new Import.Wanted(volume, pool, bytes(), resume, encrypted, plain, zeroRest, typed);
+                new Import.Wanted(
+                        volume, pool, bytes(), resume, encrypted, plain, zeroRest, disk, allDisks,
+                        typed);
         var job =
                 new Import(connection.client(), spec.commandLine().getErr(), confirmation, wanted);
         Import.Result result =

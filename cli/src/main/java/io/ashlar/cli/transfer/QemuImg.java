@@ -2,6 +2,7 @@ package io.ashlar.cli.transfer;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.PrivateFile;
+import io.ashlar.cli.common.Shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -89,9 +90,9 @@ final class QemuImg {
                                 + "; if you trust both, merge them: qemu-img convert -f "
                                 + format
                                 + " -O qcow2 "
-                                + TypedCommand.quote(image.toString())
+                                + Shell.quote(image.toString())
                                 + " "
-                                + TypedCommand.quote(fresh(image).toString())
+                                + Shell.quote(fresh(image).toString())
                                 + "; and import that");
             }
         }
@@ -111,13 +112,13 @@ final class QemuImg {
 
     private static String decrypt(Path image, String format) {
         return "qemu-img convert --object secret,id=key,file=PASSPHRASE-FILE --image-opts "
-                + TypedCommand.quote(
+                + Shell.quote(
                         "driver="
                                 + format
                                 + ",encrypt.key-secret=key,file.filename="
                                 + image.toString().replace(",", ",,"))
                 + " -O qcow2 "
-                + TypedCommand.quote(fresh(image).toString());
+                + Shell.quote(fresh(image).toString());
     }
 
     /** An unused name next to a file, for its converted form. */

@@ -1,5 +1,6 @@
 package io.ashlar.cli.transfer;
 
+import io.ashlar.cli.common.Shell;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -18,18 +19,11 @@ record TypedCommand(List<String> words, String file) {
     String with(String other) {
         return "ashlar "
                 + words.stream()
-                        .map(word -> quote(word.equals(file) ? other : word))
+                        .map(word -> Shell.quote(word.equals(file) ? other : word))
                         .collect(Collectors.joining(" "));
     }
 
     boolean hasSize() {
         return words.stream().anyMatch(word -> word.startsWith("--size") || word.startsWith("-s"));
-    }
-
-    /** Quotes a word for the shell. */
-    static String quote(String word) {
-        return word.matches("[A-Za-z0-9_./:@%+=,-]+")
-                ? word
-                : "'" + word.replace("'", "'\\''") + "'";
     }
 }

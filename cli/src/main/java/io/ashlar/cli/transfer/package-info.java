@@ -1,4 +1,4 @@
-/** Export and import of volumes: streams, raw files and disk images. */
+/** Export and import of volumes: streams, raw files, disk images and OVAs. */
 @NullMarked
 package io.ashlar.cli.transfer;
 

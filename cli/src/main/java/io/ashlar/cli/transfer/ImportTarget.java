@@ -1,0 +1,129 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.RetryingClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.Sizes;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
+import tools.jackson.databind.JsonNode;
+
+/** The API calls that begin, finish and cancel the import into one volume. */
+final class ImportTarget {
+    private final ApiClient client;
+    private final PrintWriter err;
+    private final String volume;
+    private final String path;
+
+    ImportTarget(ApiClient client, PrintWriter err, String volume) {
+        this.client = client;
+        this.err = err;
+        this.volume = volume;
+        this.path = "/v1/volumes/" + ApiClient.segment(volume) + "/import";
+    }
+
+    static long wholeBlocks(long bytes) {
+        return Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES;
+    }
+
+    /**
+     * The request that creates a volume for a disk's contents.
+     *
+     * @param fingerprint identifies the contents on a resume
+     */
+    static SnapshotSchemas.BeginImport newVolume(
+            Import.Wanted wanted, long bytes, String fingerprint) {
+        UUID stream =
+                UUID.nameUUIDFromBytes(
+                        ("raw/" + bytes + "/" + fingerprint).getBytes(StandardCharsets.UTF_8));
+        return new SnapshotSchemas.BeginImport(
+                stream,
+                bytes,
+                null,
+                wanted.pool(),
+                null,
+                null,
+                wanted.resume(),
+                wanted.encrypted());
+    }
+
+    /** Registers a shutdown hook, which the caller must remove. */
+    static Thread atShutdown(Runnable action) {
+        Thread hook = Thread.ofPlatform().unstarted(action);
+        Runtime.getRuntime().addShutdownHook(hook);
+        return hook;
+    }
+
+    /** A dry run: checks the start of the import, not its data. */
+    Import.Result tried(SnapshotSchemas.BeginImport request) {
+        JsonNode answer = client.change("POST", path + "?dryRun=true", request);
+        String what =
+                request.base() == null
+                        ? "make volume " + volume
+                        : "keep hosts from using volume "
+                                + volume
+                                + ", and bring it up to snapshot "
+                                + request.snapshot();
+        return new Import.Result(answer, Confirmation.would(new Confirmation.Action(what, false)));
+    }
+
+    /** Repeats the request until the volume is ready; an increment's base is compared first. */
+    SnapshotSchemas.Import begin(SnapshotSchemas.BeginImport first) {
+        SnapshotSchemas.BeginImport request = first;
+        while (true) {
+            SnapshotSchemas.Import begun =
+                    Views.of(client.change("POST", path, request), SnapshotSchemas.Import.class);
+            if (begun.isReady()) {
+                return begun;
+            }
+            request =
+                    new SnapshotSchemas.BeginImport(
+                            first.stream(),
+                            first.bytes(),
+                            first.logicalBlockBytes(),
+                            first.pool(),
+                            first.base(),
+                            first.snapshot(),
+                            true,
+                            first.encrypted());
+        }
+    }
+
+    VolumeWriter writer(SnapshotSchemas.Import begun, Progress progress) {
+        return new VolumeWriter(new RetryingClient(client), path, begun, progress);
+    }
+
+    /**
+     * @param name the source, for the summary
+     */
+    Import.Result finish(SnapshotSchemas.FinishImport request, String name, String summary) {
+        return new Import.Result(
+                client.change("POST", path + "/finish", request),
+                "volume %s has what %s brought: %s%n".formatted(volume, name, summary));
+    }
+
+    void cancel() {
+        try {
+            client.change("DELETE", path, null);
+        } catch (CliException e) {
+            printResumeHint();
+            throw e;
+        }
+    }
+
+    void printResumeHint() {
+        err.println(
+                "ashlar: not finished, and no host can use volume "
+                        + volume
+                        + " until it is; repeat the command with --resume to continue, or cancel"
+                        + " it with 'ashlar volume import --cancel "
+                        + volume
+                        + "'");
+        err.flush();
+    }
+}

@@ -1,0 +1,178 @@
+package io.ashlar.cli.transfer;
+
+import io.ashlar.cli.common.CliException;
+import io.ashlar.common.Reason;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the reader for a disk file of an OVA. Stream-optimized VMDKs and raw disks are decoded as
+ * they are read. Other formats need random access, and go through temporary files and qemu-img.
+ */
+final class OvaDisks {
+    private static final Set<ImageKind> CONVERTED =
+            EnumSet.of(
+                    ImageKind.VMDK, ImageKind.QCOW2, ImageKind.VHD, ImageKind.VHDX, ImageKind.VDI);
+
+    private static final int QCOW2_VERSION = 4;
+    private static final int QCOW2_BACKING_FILE = 8;
+    private static final int QCOW2_INCOMPATIBLE_FEATURES = 72;
+    private static final long QCOW2_EXTERNAL_DATA = 1 << 2;
+
+    private OvaDisks() {}
+
+    /**
+     * @param ova the archive, whose directory is preferred for temporary files; null for a pipe
+     */
+    static DiskReader open(OvaFile file, OvfDescriptor.Disk disk, @Nullable Path ova)
+            throws IOException {
+        InputStream in = new BufferedInputStream(file, OvaArchive.BUFFER_BYTES);
+        if (OvaArchive.isGzip(peek(in))) {
+            in =
+                    new BufferedInputStream(
+                            new GZIPInputStream(in, OvaArchive.BUFFER_BYTES),
+                            OvaArchive.BUFFER_BYTES);
+        }
+        byte[] start = peek(in);
+        String name = file.name();
+        String format = disk.format().toLowerCase(Locale.ROOT);
+        if (format.matches(".*\\braw\\b.*")) {
+            return new Raw(in, disk.bytes(), name);
+        }
+        if (VmdkStream.matches(start)) {
+            return new VmdkStream(in, name);
+        }
+        ImageKind kind = ImageKind.of(start, new byte[0]);
+        if (kind == null && name.matches("(?i).*\\.vhd(\\.gz)?")) {
+            kind = ImageKind.VHD; // a fixed VHD has only a footer
+        }
+        if (kind == null) {
+            if (name.matches("(?i).*\\.(raw|img)(\\.gz)?") && !format.matches(".*(vmdk|qcow).*")) {
+                return new Raw(in, disk.bytes(), name);
+            }
+            throw OvaException.damaged(name + " is not a disk image");
+        }
+        checkSelfContained(kind, start, name);
+        return convert(in, kind, name, ova);
+    }
+
+    static OvaException delta(String name) {
+        return new OvaException(
+                name + " has only the changes to another disk",
+                "merge the machine's snapshots, or clone it in full, and export it again");
+    }
+
+    private static byte[] peek(InputStream in) throws IOException {
+        in.mark(VhdFooter.BYTES);
+        byte[] start = in.readNBytes(VhdFooter.BYTES);
+        in.reset();
+        return start;
+    }
+
+    /** Runs before qemu-img, which opens some of the files that an image names even for "info". */
+    private static void checkSelfContained(ImageKind kind, byte[] start, String name)
+            throws OvaException {
+        if (!CONVERTED.contains(kind)) {
+            throw OvaException.needsUnpacking(name + " is " + kind.description());
+        }
+        if (start.length < VhdFooter.BYTES && kind != ImageKind.VMDK) {
+            throw OvaException.damaged(name + " is truncated");
+        }
+        VhdFooter footer = VhdFooter.of(start);
+        ByteBuffer header = ByteBuffer.wrap(start);
+        boolean isQcow2 = kind == ImageKind.QCOW2;
+        if ((footer != null && footer.type() == VhdFooter.DIFFERENCING)
+                || (isQcow2 && header.getLong(QCOW2_BACKING_FILE) != 0)) {
+            throw delta(name);
+        }
+        boolean hasDataFile =
+                isQcow2
+                        && header.getInt(QCOW2_VERSION) > 2
+                        && (header.getLong(QCOW2_INCOMPATIBLE_FEATURES) & QCOW2_EXTERNAL_DATA) != 0;
+        if (hasDataFile || (kind == ImageKind.VMDK && !VmdkStream.hasOwnData(start))) {
+            throw OvaException.needsUnpacking(name + " keeps its data in other files");
+        }
+    }
+
+    private static DiskReader convert(
+            InputStream in, ImageKind kind, String name, @Nullable Path ova) throws IOException {
+        QemuImg.check(
+                OvaException.printable(name) + " is " + kind.description() + ", which is read by",
+                "export the machine with stream-optimized VMDKs");
+        Path image = temporary(ova);
+        try {
+            spool(in, image);
+            return toRaw(image, kind, name, temporary(ova));
+        } finally {
+            Files.delete(image);
+        }
+    }
+
+    private static Path temporary(@Nullable Path ova) throws IOException {
+        Path file = ova == null ? Files.createTempFile("ashlar-", ".raw") : DiskImage.besides(ova);
+        file.toFile().deleteOnExit();
+        return file;
+    }
+
+    private static void spool(InputStream in, Path image) throws IOException {
+        byte[] piece = new byte[OvaArchive.BUFFER_BYTES];
+        try (OutputStream out = Files.newOutputStream(image)) {
+            for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
+                try {
+                    out.write(piece, 0, count);
+                } catch (IOException e) {
+                    throw new OvaException(
+                            "cannot write " + image + " (" + Reason.of(e) + ")",
+                            "move the OVA to a directory with room for two copies of the disk");
+                }
+            }
+        }
+    }
+
+    private static DiskReader toRaw(Path image, ImageKind kind, String name, Path raw)
+            throws IOException {
+        try {
+            long bytes = QemuImg.diskBytes(image, kind.program());
+            QemuImg.toRaw(image, kind.program(), raw);
+            return new Raw(Files.newInputStream(raw), bytes, name);
+        } catch (CliException e) {
+            throw OvaException.needsUnpacking(name + " is encrypted, or depends on another file");
+        } catch (IOException e) {
+            throw OvaException.needsUnpacking(name + " cannot be converted (" + Reason.of(e) + ")");
+        } finally {
+            Files.delete(raw); // the data stays readable until the stream is closed
+        }
+    }
+
+    /** Raw data of at most {@code bytes}. */
+    private record Raw(InputStream in, long bytes, String name) implements DiskReader {
+        @Override
+        public void copyTo(Sink sink) throws IOException {
+            byte[] piece = new byte[OvaArchive.BUFFER_BYTES];
+            long offset = 0;
+            int count;
+            while ((count = in.readNBytes(piece, 0, piece.length)) > 0) {
+                if (offset + count > bytes) {
+                    throw OvaException.needsUnpacking(name + " is larger than the disk's capacity");
+                }
+                sink.write(offset, piece, count);
+                offset += count;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            in.close();
+        }
+    }
+}
