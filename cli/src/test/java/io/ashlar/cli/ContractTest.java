@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import com.sun.net.httpserver.HttpServer;
+import io.ashlar.cli.transfer.TestOva;
 import io.ashlar.common.Payload;
 import io.ashlar.common.stream.StreamHeader;
 import io.ashlar.common.stream.StreamWriter;
@@ -93,6 +94,14 @@ class ContractTest {
                             .formatted("A".repeat(43));
         } else if (path.equals("/v1/volumes/payroll")) {
             answer = "{\"logicalBlockBytes\": 512, \"encrypted\": true, \"mappings\": []}";
+        } else if (path.equals("/v1/volumes/vm1")) {
+            answer =
+                    "{\"name\": \"vm1\", \"anyHostLun\": 1, \"mappings\": [],"
+                            + " \"identity\": \"6ba7b810-9dad-41d1-80b4-00c04fd430c8\"}";
+        } else if (path.equals("/v1/status")) {
+            answer = "{\"target\": \"t\", \"nodes\": [{\"addresses\": {\"iscsi\": \"a:1\"}}]}";
+        } else if (path.equals("/v1/hosts")) {
+            answer = "[]";
         } else if (path.equals("/v1/volumes/copy")) {
             answer = "{\"bytes\": 8192, \"imported\": 4096, \"mappings\": []}";
         } else if (path.matches("/v1/volumes/[^/]+")) {
@@ -183,7 +192,9 @@ class ContractTest {
         List<String> words = new ArrayList<>(Arrays.asList(example.split(" +#")[0].split(" ")));
         words.removeFirst();
         words.replaceAll(word ->
-                word.matches(".*\\.(img|ash|backup|zip)") ? files.resolve(word).toString() : word);
+                word.matches(".*\\.(img|ash|ova|backup|zip)")
+                        ? files.resolve(word).toString()
+                        : word);
         if (example.matches("ashlar volume import [^-].*")) {
             writeContents(Path.of(words.get(2)));
         }
@@ -223,6 +234,11 @@ class ContractTest {
         try (OutputStream out = Files.newOutputStream(file)) {
             if (file.toString().endsWith(".img")) {
                 out.write(block.array());
+                return;
+            }
+            if (file.toString().endsWith(".ova")) {
+                String disk = "<Disk ovf:diskId='empty' ovf:capacity='8192'/>";
+                out.write(new TestOva().add("vm.ovf", TestOva.descriptor("", disk)).tar());
                 return;
             }
             StreamHeader.Snapshot snapshot = new StreamHeader.Snapshot(new UUID(1, 2), "tuesday");

@@ -220,11 +220,11 @@ class DocumentationTest {
         assertThat(count).isPositive();
     }
 
-    /** As a shell would, as far as the docs need it: blanks, quotes, and comments at the end. */
+    /** As a shell would, as far as the docs need it: blanks, quotes, pipes and comments. */
     private static String[] words(String command) {
         String[] words =
                 Pattern.compile("'([^']*)'|\\S+")
-                        .matcher(command.replaceFirst("\\s+#.*", ""))
+                        .matcher(command.replaceFirst("\\s+(#|[|>] ).*", ""))
                         .results()
                         .map((MatchResult word) ->
                                 word.group(1) == null ? word.group() : word.group(1))

@@ -9,6 +9,7 @@ import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SnapshotName;
+import io.ashlar.cli.libvirt.LibvirtOptions;
 import io.ashlar.cli.text.FenceText;
 import io.ashlar.cli.text.StatusText;
 import io.ashlar.cli.text.VolumeText;
@@ -208,7 +209,7 @@ public final class VolumeCommand {
     @Command(
             name = "show",
             description = {
-                "Show one volume, and its placement on the nodes.",
+                "Show one volume, its placement on the nodes, and how to attach it with libvirt.",
                 "Used space is shown if it can be computed quickly; --space waits for it, about a"
                         + " minute for 10 TiB."
             })
@@ -218,13 +219,14 @@ public final class VolumeCommand {
             @Option(
                             names = "--space",
                             description = "Compute its used space, however long that takes.")
-                    boolean space) {
+                    boolean space,
+            @Mixin LibvirtOptions libvirt) {
         String path = PATH + ApiClient.segment(name);
         JsonNode json = connection.client().get(path);
-        if (json instanceof ObjectNode volume) {
+        if (json instanceof ObjectNode volume && (space || !libvirt.isRecipeOnly())) {
             volume.put("usedBytes", SpaceSum.of(connection.client(), path, space));
         }
-        connection.print(json, () -> StatusText.volume(Views.of(json, VolumeSchemas.Volume.class)));
+        libvirt.print(connection, json);
     }
 
     @Command(

@@ -61,7 +61,7 @@ paths:
         `warnings` has a line for each unmuted health condition that the other fields do not show.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [status]
+      x-ashlar-verbs: [status, volume show]
       responses:
         '200': {description: The cluster, content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}}
         default: {$ref: '#/components/responses/Failure'}
@@ -1297,7 +1297,7 @@ paths:
       summary: All hosts and their mappings.
       x-ashlar-role: viewer
       x-ashlar-projects: true
-      x-ashlar-verbs: [host list]
+      x-ashlar-verbs: [host list, volume show]
       parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
       responses:
         '200': {description: Hosts, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Host'}}}}}
