@@ -149,6 +149,9 @@ public final class LibvirtOptions {
         try {
             address = portal(status, volume.owner(), initiator == Via.nvme);
         } catch (IllegalArgumentException e) {
+            if (portal == null) {
+                throw CliException.failed("choose an address with --portal: " + e.getMessage());
+            }
             throw connection.usage("--portal: " + e.getMessage());
         }
         HostAccess access =

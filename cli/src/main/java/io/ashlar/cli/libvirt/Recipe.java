@@ -85,8 +85,9 @@ record Recipe(
     String commands() {
         String connect =
                 switch (source) {
-                    case Source.Multipath multipath -> login(multipath) + await(multipath);
-                    case Source.Nvme nvme -> connect(nvme) + await(nvme);
+                    case Source.Multipath multipath ->
+                            login(multipath) + await(multipath, "multipath -ll");
+                    case Source.Nvme nvme -> connect(nvme) + await(nvme, "nvme list-subsys");
                     case Source.Qemu qemu -> qemu.hasChap() ? defineSecret(qemu) : "";
                 };
         return connect
@@ -97,12 +98,14 @@ record Recipe(
     }
 
     /**
-     * Discovery only adds records, so that it keeps the settings of existing ones. The login fails
-     * if the sessions exist or a node is down; the wait for the device decides.
+     * Discovery only adds records, so that it keeps the settings of existing ones. The disk is
+     * persistent, so the login must happen at boot too. It fails if the sessions exist or a node is
+     * down; the wait for the device decides.
      */
     private static String login(Source.Multipath source) {
         return """
         iscsiadm -m discovery -t sendtargets -p %1$s -o new
+        iscsiadm -m node -T %2$s -o update -n node.startup -v automatic
         iscsiadm -m node -T %2$s --login || true
         iscsiadm -m session --rescan
         """
@@ -118,11 +121,20 @@ record Recipe(
                 .formatted(Shell.quote(source.portal().host()), source.portal().port());
     }
 
-    private static String await(Source.Device device) {
-        return "timeout %s sh -c %s\n"
+    /**
+     * Fails without {@code exit}, which would end a shell that the commands are pasted into.
+     *
+     * @param diagnosis the command that shows the initiator's paths
+     */
+    private static String await(Source.Device device, String diagnosis) {
+        return """
+        timeout %s sh -c %s ||
+          { echo "The device did not appear. Is the volume mapped to this host? See: %s" >&2; false; }
+        """
                 .formatted(
                         DEVICE_WAIT_SECONDS,
-                        Shell.quote("until [ -b " + device.path() + " ]; do sleep 1; done"));
+                        Shell.quote("until [ -b " + device.path() + " ]; do sleep 1; done"),
+                        diagnosis);
     }
 
     /**

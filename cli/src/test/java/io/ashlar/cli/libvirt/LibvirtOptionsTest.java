@@ -89,6 +89,8 @@ class LibvirtOptionsTest {
         JsonNode json = JsonMapper.shared().readTree(show(0, "-o", "json", "--xml"));
         assertThat(json.path("libvirt").path("xml").asString()).isEqualTo(xml);
 
+        cluster.answers.put("/v1/status", STATUS.formatted(true).replace("::2", "::2%eth0"));
+        assertThat(show(0)).contains("volume       v\n", "No libvirt commands", "--portal");
         cluster.answers.remove("/v1/status");
         assertThat(show(0)).contains("volume       v\n", "No libvirt commands");
     }
@@ -119,6 +121,26 @@ class LibvirtOptionsTest {
     }
 
     @Test
+    void aMissingDeviceStopsTheCommandsWithTheRemedy(@TempDir Path directory) throws Exception {
+        String tools = "iscsiadm() { :; }; timeout() { return 124; }; virsh() { echo attached; }\n";
+        assertThat(shell(directory, tools + show(0, "--commands"), 1))
+                .contains("did not appear", "mapped to this host", "multipath -ll")
+                .doesNotContain("attached");
+    }
+
+    /** Returns the script's output and errors. */
+    private static String shell(Path directory, String script, int exitCode) throws Exception {
+        Process shell =
+                new ProcessBuilder("sh", "-ec", script)
+                        .directory(directory.toFile())
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    @Test
     void theShellPassesEveryValueUnchanged(@TempDir Path directory) throws Exception {
         String domain = "it's $(false) `false`\nEOF";
         Files.writeString(directory.resolve("my 'secret'"), "c0rrect'$horse%s\r\n");
@@ -131,14 +153,7 @@ class LibvirtOptionsTest {
                         "--domain=" + domain,
                         "--secret-file=my 'secret'");
         String virsh = "virsh() { printf '%s|' \"$@\" > $1.arguments; cat > $1.input; }\n";
-        Process shell =
-                new ProcessBuilder("sh", "-ec", virsh + commands)
-                        .directory(directory.toFile())
-                        .redirectErrorStream(true)
-                        .start();
-        assertThat(new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .isEmpty();
-        assertThat(shell.waitFor()).isZero();
+        assertThat(shell(directory, virsh + commands, 0)).isEmpty();
 
         assertThat(directory.resolve("attach-device.arguments"))
                 .content()
