@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executors;
@@ -63,6 +65,9 @@ public final class FakeCluster implements AutoCloseable {
 
     /** Fixed responses, by path. */
     public final Map<String, String> answers = new HashMap<>();
+
+    /** The paths whose requests are refused. */
+    public final Set<String> refused = new HashSet<>();
 
     /** How far an import is that was interrupted. */
     public long importedBytes;
@@ -114,7 +119,9 @@ public final class FakeCluster implements AutoCloseable {
         }
         Matcher snapshot = SNAPSHOT.matcher(path);
         Matcher target = IMPORT.matcher(path);
-        if (answers.containsKey(path)) {
+        if (refused.contains(path)) {
+            answer(exchange, 409, refusal());
+        } else if (answers.containsKey(path)) {
             answer(exchange, 200, answers.get(path));
         } else if (snapshot.matches()) {
             snapshot(exchange, method, snapshot.group(1), snapshot.group(2), query);

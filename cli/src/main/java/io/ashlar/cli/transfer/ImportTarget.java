@@ -117,11 +117,21 @@ final class ImportTarget {
     }
 
     void printResumeHint() {
+        printHint("repeat the command with --resume");
+    }
+
+    /** For one disk of an OVA whose other disks must not be imported again. */
+    void printResumeHintForDisk(int number) {
+        printHint("run 'ashlar volume import FILE " + volume + " --disk " + number + " --resume'");
+    }
+
+    private void printHint(String resume) {
         err.println(
                 "ashlar: not finished, and no host can use volume "
                         + volume
-                        + " until it is; repeat the command with --resume to continue, or cancel"
-                        + " it with 'ashlar volume import --cancel "
+                        + " until it is; "
+                        + resume
+                        + " to continue, or cancel it with 'ashlar volume import --cancel "
                         + volume
                         + "'");
         err.flush();

@@ -17,10 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -41,8 +40,10 @@ final class OvaImport {
     private final boolean isDryRun;
     private final List<Written> written = new ArrayList<>();
 
-    /** Begun and not finished. The shutdown hook reads it. */
-    private final Queue<ImportTarget> pending = new ConcurrentLinkedQueue<>();
+    /** Begun and not finished, by disk number. The shutdown hook reads it. */
+    private final Map<Integer, ImportTarget> pending = new ConcurrentSkipListMap<>();
+
+    private volatile boolean isPartlyFinished;
 
     private String fingerprint = "";
 
@@ -167,7 +168,7 @@ final class OvaImport {
         long bytes = volumeBytes(disk, reader == null ? 0 : reader.bytes());
         ImportTarget target = target(disk);
         SnapshotSchemas.Import begun = target.begin(request(disk, bytes));
-        pending.add(target);
+        pending.put(disk.number(), target);
         Progress progress = new Progress(err, begun.position(), bytes);
         String summary;
         try (VolumeWriter writer = target.writer(begun, progress)) {
@@ -221,7 +222,8 @@ final class OvaImport {
                                     new SnapshotSchemas.FinishImport(each.stream(), null, null),
                                     "disk " + each.disk().number() + " of " + name,
                                     each.summary()));
-            pending.remove(each.target());
+            pending.remove(each.disk().number());
+            isPartlyFinished = true;
         }
         return combined(results);
     }
@@ -246,7 +248,7 @@ final class OvaImport {
                                         "it is damaged or truncated (" + Reason.of(cause) + ")"))
                         .getMessage();
         boolean isClean = true;
-        for (ImportTarget target : pending) {
+        for (ImportTarget target : pending.values()) {
             try {
                 target.cancel();
             } catch (CliException e) {
@@ -257,7 +259,12 @@ final class OvaImport {
                 name + " is refused" + (isClean ? ", and nothing was changed: " : ": ") + reason);
     }
 
+    /** Once a volume is finished, the same command would be refused because that volume exists. */
     private void printResumeHints() {
-        pending.forEach(ImportTarget::printResumeHint);
+        if (isPartlyFinished) {
+            pending.forEach((disk, target) -> target.printResumeHintForDisk(disk));
+        } else {
+            pending.values().forEach(ImportTarget::printResumeHint);
+        }
     }
 }

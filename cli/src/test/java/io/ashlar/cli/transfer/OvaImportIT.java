@@ -287,6 +287,32 @@ class OvaImportIT {
         assertImported(fromFile(oneDisk().addManifest().tar(), "--resume"), expected);
     }
 
+    /** The same command would be refused, because its first volume exists. */
+    @Test
+    void aPartlyFinishedImportIsResumedDiskByDisk() throws Exception {
+        cluster.refused.add("/v1/volumes/v-2/import/finish");
+        assertThat(fromFile(threeDisks().addManifest().tar(), "--all-disks")).isEqualTo(1);
+        assertThat(cluster.err.toString())
+                .contains("v-2 --disk 2 --resume", "v-3 --disk 3 --resume")
+                .doesNotContain("v-1", "repeat the command");
+        String begun = request("POST /v1/volumes/v-2/import ");
+
+        cluster.refused.clear();
+        cluster.changes.clear();
+        String ova = files.resolve("vm.ova").toString();
+        assertThat(cluster.ashlar("volume", "import", ova, "v-2", "--disk", "2", "--resume"))
+                .isZero();
+        assertThat(request("POST /v1/volumes/v-2/import "))
+                .isEqualTo(begun.replace("\"resume\":false", "\"resume\":true"));
+    }
+
+    private String request(String start) {
+        return cluster.changes.stream()
+                .filter(change -> change.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
     void parsesCapacities() throws Exception {
         Map.of("byte * 2^30", 3L << 30, "byte*10^3", 3000L, "MegaBytes", 3L << 20, "", 3L)
