@@ -26,6 +26,7 @@ import io.ashlar.iscsi.scsi.inquiry.PortGroups;
 import io.ashlar.iscsi.scsi.reservation.LegacyReserves;
 import io.ashlar.iscsi.scsi.reservation.ReserveIn;
 import io.ashlar.iscsi.scsi.reservation.ReserveOut;
+import io.ashlar.iscsi.scsi.task.Cdb;
 import io.ashlar.iscsi.scsi.task.LogicalUnit;
 import io.ashlar.iscsi.scsi.task.ScsiTask;
 import java.util.HexFormat;
@@ -42,7 +43,11 @@ final class CommandTable {
     /** Service action of a command that has none. */
     static final int NO_ACTION = -1;
 
+    private static final int INQUIRY = 0x12;
     private static final int MAINTENANCE_OUT = 0xA4;
+
+    /** The LUN field of SCSI-2, in byte 1 of a CDB. */
+    private static final int SCSI_2_LUN = 0xE0;
 
     /** Executes a command whose reserved and unsupported CDB bits have been checked. */
     @FunctionalInterface
@@ -73,10 +78,14 @@ final class CommandTable {
             return opcode != MAINTENANCE_OUT || unit.volume().explicitAlua();
         }
 
-        /** Whether only bits are set that the command evaluates. */
+        /**
+         * Whether only bits are set that the command evaluates. INQUIRY may have the LUN field of
+         * SCSI-2, which Linux fills in until it has learned the target's version from a response.
+         */
         boolean accepts(byte[] cdb) {
             for (int i = 1; i < usage.length; i++) {
-                if ((cdb[i] & ~usage[i]) != 0) {
+                int ignored = opcode == INQUIRY && i == 1 ? SCSI_2_LUN : 0;
+                if ((Cdb.u8(cdb, i) & ~(usage[i] | ignored)) != 0) {
                     return false;
                 }
             }

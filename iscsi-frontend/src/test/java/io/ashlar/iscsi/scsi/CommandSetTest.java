@@ -582,6 +582,16 @@ final class CommandSetTest {
         assertThat(extended).hasSize(8 + 24).startsWith(0, 0, 0, 28, 0x10);
     }
 
+    /** Protects a Linux host's scan of one LUN, whose first INQUIRY has the LUN in the CDB. */
+    @Test
+    void inquiryIgnoresTheLunFieldOfScsi2() {
+        FakeTask probe = run(FakeTask.of("12 80 00 00 24 00").lun(300));
+        assertThat(probe.outcome()).isEqualTo("data");
+        assertThat(probe.dataIn())
+                .isEqualTo(run(FakeTask.of("12 00 00 00 24 00").lun(300)).dataIn());
+        assertThat(run("12 10 00 00 24 00").outcome()).isEqualTo("check 5/2400");
+    }
+
     /** Protects REPORT SUPPORTED OPERATION CODES: it is the table, but for explicit ALUA. */
     @Test
     void everyCommandIsReported() {
