@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A network of its own for one cluster and one guest, in a network namespace: 198.51.100.0/24, a
+ * A network of its own for one cluster and two guests, in a network namespace: 198.51.100.0/24, a
  * documentation network (RFC 5737). Nodes, guest and this process see each other by the same
  * addresses, so what discovery tells is right for all. Needs root.
  */
@@ -23,14 +23,12 @@ final class Fabric implements AutoCloseable {
     private static final int TEST = 1;
     private static final int BRIDGE_ITSELF = 10;
     private static final int FIRST_NODE = 11;
-    private static final int GUEST = 101;
+    private static final int FIRST_GUEST = 101;
+    private static final int GUESTS = 2;
     private static final String NAME = "ashlar-it-";
 
     /** The interface that has the nodes' addresses, in the namespace. */
     static final String BRIDGE = "fabric";
-
-    /** The guest's end of the network, in the namespace. */
-    static final String TAP = "guest";
 
     private final String namespace = NAME + ProcessHandle.current().pid();
 
@@ -50,8 +48,10 @@ final class Fabric implements AutoCloseable {
                 inside("addr add " + at(FIRST_NODE + node) + " dev " + BRIDGE);
             }
             inside("link set " + BRIDGE + " up");
-            inside("tuntap add " + TAP + " mode tap");
-            inside("link set " + TAP + " master " + BRIDGE + " up");
+            for (int guest = 1; guest <= GUESTS; guest++) {
+                inside("tuntap add " + tap(guest) + " mode tap");
+                inside("link set " + tap(guest) + " master " + BRIDGE + " up");
+            }
             ip("link add " + link + " type veth peer name test netns " + namespace);
             inside("link set test master " + BRIDGE + " up");
             ip("addr add " + at(TEST) + " dev " + link);
@@ -144,9 +144,14 @@ final class Fabric implements AutoCloseable {
         return InetAddress.ofLiteral(NETWORK + TEST);
     }
 
+    /** The interface of a guest, counted from 1, in the namespace. */
+    static String tap(int guest) {
+        return "guest" + guest;
+    }
+
     /** With the length of the prefix. */
-    String guestAddress() {
-        return at(GUEST);
+    String guestAddress(int guest) {
+        return at(FIRST_GUEST + guest - 1);
     }
 
     /** Processes that still run in the namespace keep it alive, without a name. */

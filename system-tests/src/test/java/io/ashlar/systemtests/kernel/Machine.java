@@ -27,6 +27,13 @@ record Machine(List<String> program, List<String> options) {
 
     /** Boots from its memory, in a {@link Fabric}; its own kernel attaches volumes. */
     static Machine withInitiator(GuestImage image, Fabric fabric, String initiatorName) {
+        return withInitiator(image, fabric, 1, initiatorName);
+    }
+
+    /**
+     * @param guest which of the fabric's guests it is, counted from 1
+     */
+    static Machine withInitiator(GuestImage image, Fabric fabric, int guest, String initiatorName) {
         List<String> program = new ArrayList<>(fabric.prefix());
         program.add("qemu-system-x86_64");
         return new Machine(
@@ -34,23 +41,26 @@ record Machine(List<String> program, List<String> options) {
                 fromMemory(
                         image,
                         " ashlar.address=%s ashlar.initiator=%s"
-                                .formatted(fabric.guestAddress(), initiatorName),
+                                .formatted(fabric.guestAddress(guest), initiatorName),
                         "-netdev",
-                        "tap,id=net0,script=no,downscript=no,ifname=" + Fabric.TAP,
+                        "tap,id=net0,script=no,downscript=no,ifname=" + Fabric.tap(guest),
                         "-device",
-                        "virtio-net-pci,netdev=net0,romfile="));
+                        "virtio-net-pci,netdev=net0,romfile=,mac=52:54:00:12:34:5" + guest));
     }
 
     /** Boots from its memory, without a network, and can read this machine's files over 9P. */
     static Machine withHostFiles(GuestImage image) {
-        return new Machine(
-                List.of("qemu-system-x86_64"),
-                fromMemory(
-                        image,
-                        "",
-                        "-virtfs",
-                        "local,path=/,readonly=on,security_model=none,multidevs=remap,mount_tag="
-                                + HOST_FILES));
+        return new Machine(List.of("qemu-system-x86_64"), fromMemory(image, "")).andHostFiles();
+    }
+
+    /** The same machine, which can also read this machine's files over 9P. */
+    Machine andHostFiles() {
+        List<String> all = new ArrayList<>(options);
+        all.add("-virtfs");
+        all.add(
+                "local,path=/,readonly=on,security_model=none,multidevs=remap,mount_tag="
+                        + HOST_FILES);
+        return new Machine(program, all);
     }
 
     private static List<String> fromMemory(
