@@ -11,7 +11,8 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # Packages that one suite needs. They are installed only for that suite, and for a test that is
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
-    [lint]=npm
+    [lint]="npm libperl-critic-perl"
+    [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="chromium-driver prometheus"
 )
 
