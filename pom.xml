@@ -21,6 +21,7 @@
     <module>test-support</module>
     <module>api</module>
     <module>security</module>
+    <module>backup</module>
     <module>metadata</module>
     <module>chunk-store</module>
     <module>replication</module>
@@ -45,6 +46,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <awssdk.version>2.59.7</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-compress.version>1.28.0</commons-compress.version>
@@ -68,6 +70,7 @@
     <slf4j.version>2.0.18</slf4j.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <uplot.version>1.6.30</uplot.version>
+    <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Build tools -->
     <errorprone.version>2.50.0</errorprone.version>
@@ -101,6 +104,7 @@
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-test-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-chunk-store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-replication</artifactId><version>${project.version}</version></dependency>
@@ -126,6 +130,9 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${awssdk.version}</version></dependency>
+      <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>

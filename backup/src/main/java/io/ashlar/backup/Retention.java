@@ -1,0 +1,74 @@
+package io.ashlar.backup;
+
+import io.ashlar.backup.format.Manifest.CatalogEntry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+
+/**
+ * Which backups to keep: the {@code last} ones, and the newest of each of that many days, ISO weeks
+ * and months (UTC) that have a backup. Backups are ordered by run, and the current time is not
+ * used, so a clock that jumps cannot expire all of them.
+ */
+public record Retention(int last, int daily, int weekly, int monthly) {
+    /** How long a retired backup's objects stay, for restores that could not write a pin. */
+    static final Duration GRACE = Duration.ofDays(1);
+
+    /**
+     * Returns the next catalog.
+     *
+     * @param catalog the previous one, followed by the new backup
+     * @param damaged runs that must not displace an intact backup
+     */
+    List<CatalogEntry> apply(
+            List<CatalogEntry> catalog, Set<Long> damaged, LongPredicate isPinned, long nowMillis) {
+        List<CatalogEntry> retained =
+                catalog.reversed().stream().filter(CatalogEntry::isRetained).toList();
+        Set<Long> kept = select(retained);
+        kept.addAll(
+                select(retained.stream().filter(entry -> !damaged.contains(entry.run())).toList()));
+        List<CatalogEntry> next = new ArrayList<>();
+        for (CatalogEntry entry : catalog) {
+            if (kept.contains(entry.run()) || isPinned.test(entry.run())) {
+                next.add(entry);
+            } else if (entry.isRetained() || entry.retiredMillis() > nowMillis) {
+                next.add(entry.retiredAt(nowMillis));
+            } else if (nowMillis - entry.retiredMillis() < GRACE.toMillis()) {
+                next.add(entry);
+            }
+        }
+        return next;
+    }
+
+    private Set<Long> select(List<CatalogEntry> newestFirst) {
+        Set<Long> kept = new HashSet<>();
+        newestFirst.stream().limit(Math.max(1, last)).forEach(entry -> kept.add(entry.run()));
+        keepNewestOfEach(newestFirst, daily, day -> day, kept);
+        keepNewestOfEach(newestFirst, weekly, day -> day.with(java.time.DayOfWeek.MONDAY), kept);
+        keepNewestOfEach(newestFirst, monthly, YearMonth::from, kept);
+        return kept;
+    }
+
+    private static void keepNewestOfEach(
+            List<CatalogEntry> newestFirst,
+            int count,
+            Function<LocalDate, Object> periodOf,
+            Set<Long> kept) {
+        Set<Object> periods = new HashSet<>();
+        for (CatalogEntry entry : newestFirst) {
+            LocalDate day =
+                    LocalDate.ofInstant(Instant.ofEpochMilli(entry.millis()), ZoneOffset.UTC);
+            if (periods.size() < count && periods.add(periodOf.apply(day))) {
+                kept.add(entry.run());
+            }
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.backup.format;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import io.ashlar.backup.store.StorageException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * The plaintext of a record: its kind, its index and a zstd frame.
+ *
+ * @param encoded must not be modified
+ */
+public record Content(byte[] encoded) {
+    /** What a record holds. The order is part of the format. */
+    public enum Kind {
+        SLICE,
+        PAGE,
+        MANIFEST
+    }
+
+    private static final int HEADER_BYTES = 13;
+    private static final int ZSTD_LEVEL = 1;
+
+    /**
+     * @param index the number of the slice, the page or the run
+     */
+    public static Content of(Kind kind, long index, byte[] data, int offset, int length) {
+        byte[] out = new byte[HEADER_BYTES + (int) Zstd.compressBound(length)];
+        ByteBuffer.wrap(out).put((byte) kind.ordinal()).putLong(index).putInt(length);
+        long bytes =
+                Zstd.compressByteArray(
+                        out,
+                        HEADER_BYTES,
+                        out.length - HEADER_BYTES,
+                        data,
+                        offset,
+                        length,
+                        ZSTD_LEVEL);
+        return new Content(Arrays.copyOf(out, HEADER_BYTES + (int) bytes));
+    }
+
+    public static Content of(Kind kind, long index, byte[] data) {
+        return of(kind, index, data, 0, data.length);
+    }
+
+    /**
+     * Returns the data.
+     *
+     * @throws StorageException if this is not the expected record
+     */
+    public byte[] expand(Kind kind, long index) {
+        ByteBuffer header = ByteBuffer.wrap(encoded);
+        if (encoded.length < HEADER_BYTES
+                || header.get() != kind.ordinal()
+                || header.getLong() != index) {
+            throw StorageException.damaged(kind + " " + index, "another record is in its place");
+        }
+        byte[] data = new byte[header.getInt()];
+        try {
+            long bytes =
+                    Zstd.decompressByteArray(
+                            data,
+                            0,
+                            data.length,
+                            encoded,
+                            HEADER_BYTES,
+                            encoded.length - HEADER_BYTES);
+            if (bytes == data.length) {
+                return data;
+            }
+        } catch (ZstdException _) {
+            // Reported below.
+        }
+        throw StorageException.damaged(kind + " " + index, "it cannot be decompressed");
+    }
+}

@@ -1,0 +1,5 @@
+/** The records and encodings of docs/backup-format.md. Nothing here does I/O. */
+@NullMarked
+package io.ashlar.backup.format;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,232 @@
+package io.ashlar.backup.nbd;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One connection of the NBD protocol: fixed newstyle negotiation, and one request at a time. Uses
+ * structured replies and {@code base:allocation} if the server has them. Not thread-safe.
+ */
+final class NbdConnection implements AutoCloseable {
+    private static final long NBD_MAGIC = 0x4e42444d41474943L;
+    private static final long OPTION_MAGIC = 0x49484156454f5054L;
+    private static final long OPTION_REPLY_MAGIC = 0x3e889045565a9L;
+    private static final int REQUEST_MAGIC = 0x25609513;
+    private static final int SIMPLE_REPLY_MAGIC = 0x67446698;
+    private static final int STRUCTURED_REPLY_MAGIC = 0x668e33ef;
+
+    private static final int FLAG_FIXED_NEWSTYLE = 1;
+    private static final int FLAG_READ_ONLY = 2;
+    private static final int OPT_GO = 7;
+    private static final int OPT_STRUCTURED_REPLY = 8;
+    private static final int OPT_SET_META_CONTEXT = 10;
+    private static final int REP_ACK = 1;
+    private static final int REP_INFO = 3;
+    private static final int REP_META_CONTEXT = 4;
+    private static final int INFO_EXPORT = 0;
+    private static final int CMD_READ = 0;
+    private static final int CMD_DISC = 2;
+    private static final int CMD_BLOCK_STATUS = 7;
+    private static final int CMD_FLAG_REQ_ONE = 8;
+    private static final int REPLY_FLAG_DONE = 1;
+    private static final int REPLY_TYPE_OFFSET_DATA = 1;
+    private static final int REPLY_TYPE_OFFSET_HOLE = 2;
+    private static final int REPLY_TYPE_BLOCK_STATUS = 5;
+    private static final int REPLY_TYPE_ERROR_BIT = 1 << 15;
+    private static final int STATE_ZERO = 2;
+
+    private static final int PAYLOAD_BYTES_MAX = 33 << 20;
+    private static final int HANDSHAKE_MILLIS = 5_000;
+    private static final int REQUEST_MILLIS = 60_000;
+
+    private record Reply(int type, ByteBuffer payload) {}
+
+    private final Socket socket = new Socket();
+    private final DataInputStream in;
+    private final DataOutputStream out;
+    private long bytes = -1;
+    private boolean isReadOnly;
+    private boolean hasAllocationMap;
+    private long cookie;
+
+    NbdConnection(NbdAddress address) throws IOException {
+        try {
+            socket.connect(new InetSocketAddress(address.host(), address.port()), HANDSHAKE_MILLIS);
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(HANDSHAKE_MILLIS);
+            in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+            out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
+            negotiate(address.export().getBytes(StandardCharsets.UTF_8));
+            socket.setSoTimeout(REQUEST_MILLIS);
+        } catch (IOException | BufferUnderflowException e) {
+            socket.close();
+            throw e instanceof IOException io ? io : new IOException("malformed NBD handshake", e);
+        }
+    }
+
+    private void negotiate(byte[] export) throws IOException {
+        if (in.readLong() != NBD_MAGIC
+                || in.readLong() != OPTION_MAGIC
+                || (in.readShort() & FLAG_FIXED_NEWSTYLE) == 0) {
+            throw new IOException("it is not an NBD server with newstyle negotiation");
+        }
+        out.writeInt(FLAG_FIXED_NEWSTYLE);
+        if (option(OPT_STRUCTURED_REPLY, ByteBuffer.allocate(0)).getLast().type() == REP_ACK) {
+            byte[] context = "base:allocation".getBytes(StandardCharsets.US_ASCII);
+            ByteBuffer query =
+                    ByteBuffer.allocate(12 + export.length + context.length)
+                            .putInt(export.length)
+                            .put(export)
+                            .putInt(1)
+                            .putInt(context.length)
+                            .put(context);
+            hasAllocationMap =
+                    option(OPT_SET_META_CONTEXT, query).getFirst().type() == REP_META_CONTEXT;
+        }
+        List<Reply> replies =
+                option(
+                        OPT_GO,
+                        ByteBuffer.allocate(6 + export.length).putInt(export.length).put(export));
+        for (Reply reply : replies) {
+            if (reply.type() == REP_INFO && reply.payload().getShort() == INFO_EXPORT) {
+                bytes = reply.payload().getLong();
+                isReadOnly = (reply.payload().getShort() & FLAG_READ_ONLY) != 0;
+            }
+        }
+        if (replies.getLast().type() != REP_ACK || bytes < 0) {
+            throw new IOException("the server has no such export, or requires TLS");
+        }
+    }
+
+    /** Returns the replies up to the acknowledgement or error. */
+    private List<Reply> option(int option, ByteBuffer data) throws IOException {
+        out.writeLong(OPTION_MAGIC);
+        out.writeInt(option);
+        out.writeInt(data.capacity());
+        out.write(data.array());
+        out.flush();
+        List<Reply> replies = new ArrayList<>();
+        int type;
+        do {
+            if (in.readLong() != OPTION_REPLY_MAGIC || in.readInt() != option) {
+                throw new IOException("unexpected reply to an NBD option");
+            }
+            type = in.readInt();
+            replies.add(new Reply(type, payload()));
+        } while (type != REP_ACK && type >= 0);
+        return replies;
+    }
+
+    private ByteBuffer payload() throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > PAYLOAD_BYTES_MAX) {
+            throw new IOException("an NBD reply is too long");
+        }
+        byte[] payload = new byte[length];
+        in.readFully(payload);
+        return ByteBuffer.wrap(payload);
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    byte[] read(long offset, int length) throws IOException {
+        byte[] data = new byte[length];
+        long covered = 0;
+        for (Reply reply : request(CMD_READ, 0, offset, length)) {
+            ByteBuffer payload = reply.payload();
+            if (reply.type() == REPLY_TYPE_OFFSET_DATA || reply.type() == REPLY_TYPE_OFFSET_HOLE) {
+                long at = payload.getLong() - offset;
+                int count =
+                        reply.type() == REPLY_TYPE_OFFSET_DATA
+                                ? payload.remaining()
+                                : payload.getInt();
+                if (at < 0 || count < 0 || at > length - count) {
+                    throw new IOException("an NBD reply is outside its request");
+                }
+                payload.get(data, (int) at, payload.remaining());
+                covered += count;
+            }
+        }
+        if (covered != length) {
+            throw new IOException("an NBD reply is incomplete");
+        }
+        return data;
+    }
+
+    /** How many bytes from an offset on are known to be zeros, up to {@code length}. */
+    long zeros(long offset, int length) throws IOException {
+        if (hasAllocationMap) {
+            for (Reply reply : request(CMD_BLOCK_STATUS, CMD_FLAG_REQ_ONE, offset, length)) {
+                if (reply.type() == REPLY_TYPE_BLOCK_STATUS
+                        && (reply.payload().getInt(8) & STATE_ZERO) != 0) {
+                    return Math.min(length, Integer.toUnsignedLong(reply.payload().getInt(4)));
+                }
+            }
+        }
+        return 0;
+    }
+
+    private List<Reply> request(int command, int flags, long offset, int length)
+            throws IOException {
+        send(command, flags, offset, length);
+        List<Reply> replies = new ArrayList<>();
+        while (true) {
+            int magic = in.readInt();
+            int status = in.readInt();
+            if ((magic != SIMPLE_REPLY_MAGIC && magic != STRUCTURED_REPLY_MAGIC)
+                    || in.readLong() != cookie) {
+                throw new IOException("unexpected NBD reply");
+            }
+            boolean isSimple = magic == SIMPLE_REPLY_MAGIC;
+            if (isSimple
+                    ? status != 0 || command != CMD_READ
+                    : (status & REPLY_TYPE_ERROR_BIT) != 0) {
+                throw new IOException("the server reports an I/O error at byte " + offset);
+            }
+            if (isSimple) {
+                ByteBuffer payload = ByteBuffer.allocate(Long.BYTES + length).putLong(0, offset);
+                in.readFully(payload.array(), Long.BYTES, length);
+                return List.of(new Reply(REPLY_TYPE_OFFSET_DATA, payload));
+            }
+            replies.add(new Reply(status & 0xffff, payload()));
+            if (((status >>> Short.SIZE) & REPLY_FLAG_DONE) != 0) {
+                return replies;
+            }
+        }
+    }
+
+    private void send(int command, int flags, long offset, int length) throws IOException {
+        out.writeInt(REQUEST_MAGIC);
+        out.writeShort(flags);
+        out.writeShort(command);
+        out.writeLong(++cookie);
+        out.writeLong(offset);
+        out.writeInt(length);
+        out.flush();
+    }
+
+    @Override
+    public void close() {
+        try (socket) {
+            send(CMD_DISC, 0, 0, 0);
+        } catch (IOException _) {
+            // The connection is already broken.
+        }
+    }
+}

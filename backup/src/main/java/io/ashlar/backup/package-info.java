@@ -1,0 +1,9 @@
+/**
+ * Backup repositories (docs/backup-format.md, ADR 39). Start at {@code Repository}; {@code
+ * BackupWriter} makes a backup, {@code BackupImage} reads one, and {@code Pruner} frees space. All
+ * calls block, and report failures as {@code StorageException}.
+ */
+@NullMarked
+package io.ashlar.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package io.ashlar.backup.store;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Objects by name, with {@code /} between a name's parts. Calls block, and throw {@link
+ * StorageException}. Thread-safe.
+ */
+public interface ObjectStore extends AutoCloseable {
+    /** The object that identifies a repository. */
+    String MARKER = "ashlar-repository";
+
+    /** An object or, with a size of 0, a directory. The name is relative to the listed one. */
+    record Entry(String name, long bytes) {}
+
+    /** Stores the first {@code length} bytes durably. The object appears whole or not at all. */
+    void put(String name, byte[] data, int length);
+
+    default void put(String name, byte[] data) {
+        put(name, data, data.length);
+    }
+
+    byte[] get(String name);
+
+    /** Returns exactly this range; an object that is too short is damaged. */
+    byte[] get(String name, long offset, int length);
+
+    /** Empty if the object does not exist. */
+    OptionalLong size(String name);
+
+    /** The direct children of a directory. A listing may be incomplete, so it proves no absence. */
+    List<Entry> list(String directory);
+
+    /** Succeeds if the object does not exist. */
+    void delete(String name);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,225 @@
+package io.ashlar.backup.store;
+
+import java.io.ByteArrayInputStream;
+import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/** Objects under a prefix of an S3 bucket. Each is small enough for a single PUT. */
+final class S3Store implements ObjectStore {
+    /** Socket timeouts do not cover a blocked write, so an upload must reach this rate. */
+    private static final int UPLOAD_BYTES_PER_SECOND_MIN = 16 << 10;
+
+    private static final int UPLOAD_SECONDS_MIN = 90;
+
+    private final S3Client client;
+    private final String bucket;
+    private final String prefix;
+    private final String url;
+
+    S3Store(S3Client client, String bucket, String prefix, String url) {
+        this.client = client;
+        this.bucket = bucket;
+        this.prefix = prefix;
+        this.url = url;
+    }
+
+    @Override
+    public void put(String name, byte[] data, int length) {
+        Duration timeout =
+                Duration.ofSeconds(UPLOAD_SECONDS_MIN + length / UPLOAD_BYTES_PER_SECOND_MIN);
+        RequestBody body =
+                RequestBody.fromContentProvider(
+                        () -> new ByteArrayInputStream(data, 0, length),
+                        length,
+                        "application/octet-stream");
+        String md5 = md5(data, length);
+        call(
+                "write",
+                name,
+                () ->
+                        client.putObject(
+                                request ->
+                                        request.bucket(bucket)
+                                                .key(prefix + name)
+                                                .contentMD5(md5)
+                                                .overrideConfiguration(
+                                                        o -> o.apiCallAttemptTimeout(timeout)),
+                                body));
+    }
+
+    private static String md5(byte[] data, int length) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("MD5");
+            digest.update(data, 0, length);
+            return Base64.getEncoder().encodeToString(digest.digest());
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public byte[] get(String name) {
+        return download(name, null);
+    }
+
+    @Override
+    public byte[] get(String name, long offset, int length) {
+        byte[] data = download(name, "bytes=" + offset + "-" + (offset + length - 1));
+        if (data.length > length) {
+            throw StorageException.unavailable(
+                    url + " ignores the range of a GET request",
+                    "use a server or proxy that supports it");
+        }
+        if (data.length < length) {
+            throw StorageException.damaged(name, "it is truncated");
+        }
+        return data;
+    }
+
+    private byte[] download(String name, @Nullable String range) {
+        return call(
+                "read",
+                name,
+                () ->
+                        client.getObjectAsBytes(request ->
+                                        request.bucket(bucket).key(prefix + name).range(range))
+                                .asByteArrayUnsafe());
+    }
+
+    /** A 404 to a HEAD request has no error code, so a GET confirms it. */
+    @Override
+    public OptionalLong size(String name) {
+        try {
+            return OptionalLong.of(
+                    call(
+                            "read",
+                            name,
+                            () -> {
+                                try {
+                                    return client.headObject(request ->
+                                                    request.bucket(bucket).key(prefix + name))
+                                            .contentLength();
+                                } catch (S3Exception e) {
+                                    if (e.statusCode() != 404) {
+                                        throw e;
+                                    }
+                                    return (long) get(name).length;
+                                }
+                            }));
+        } catch (StorageException e) {
+            if (e.kind() == StorageException.Kind.MISSING) {
+                return OptionalLong.empty();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public List<Entry> list(String directory) {
+        String start = prefix + directory + "/";
+        return call(
+                "list",
+                directory,
+                () -> {
+                    List<Entry> entries = new ArrayList<>();
+                    for (ListObjectsV2Response page :
+                            client.listObjectsV2Paginator(request ->
+                                    request.bucket(bucket).prefix(start).delimiter("/"))) {
+                        page.contents()
+                                .forEach(object ->
+                                        entries.add(
+                                                new Entry(
+                                                        object.key().substring(start.length()),
+                                                        object.size())));
+                        page.commonPrefixes()
+                                .forEach(child ->
+                                        entries.add(
+                                                new Entry(
+                                                        child.prefix()
+                                                                .substring(start.length())
+                                                                .replace("/", ""),
+                                                        0)));
+                    }
+                    return entries;
+                });
+    }
+
+    @Override
+    public void delete(String name) {
+        try {
+            call(
+                    "delete",
+                    name,
+                    () ->
+                            client.deleteObject(
+                                    request -> request.bucket(bucket).key(prefix + name)));
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.MISSING) { // S3 itself answers 204
+                throw e;
+            }
+        }
+    }
+
+    /** Error bodies can quote the signed request, so only their codes are reported. */
+    private <T> T call(String verb, String name, Supplier<T> request) {
+        String problem = "cannot " + verb + " " + name + " in " + url + ": ";
+        try {
+            return request.get();
+        } catch (S3Exception e) {
+            AwsErrorDetails details = e.awsErrorDetails();
+            String code =
+                    details == null || details.errorCode() == null
+                            ? ""
+                            : details.errorCode().replaceAll("[^A-Za-z0-9.]", "");
+            throw switch (code) {
+                case "NoSuchKey" -> StorageException.missing(name);
+                case "InvalidRange" -> StorageException.damaged(name, "it is truncated");
+                default ->
+                        StorageException.unavailable(
+                                (problem + "HTTP " + e.statusCode() + " " + code).strip(),
+                                remedy(e.statusCode(), code));
+            };
+        } catch (SdkException | UncheckedIOException e) {
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            throw StorageException.unavailable(
+                    problem + cause.getClass().getSimpleName() + ", " + cause.getMessage(),
+                    "check the endpoint, the network and the CA certificate");
+        }
+    }
+
+    private static String remedy(int status, String code) {
+        return switch (code) {
+            case "NoSuchBucket" -> "create the bucket, or correct its name";
+            case "InvalidAccessKeyId", "SignatureDoesNotMatch" -> "correct the credentials";
+            case "RequestTimeTooSkewed" -> "correct this machine's clock";
+            case "PermanentRedirect", "AuthorizationHeaderMalformed" -> "give the bucket's region";
+            case "InvalidObjectState" -> "move the objects out of the archive storage class";
+            default ->
+                    status == 403
+                            ? "allow the access key to list the bucket, and to get, put and delete objects"
+                            : "check the server's free space and load";
+        };
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,98 @@
+package io.ashlar.backup.store;
+
+import io.ashlar.common.Secret;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Where a repository is. Every field but {@code url} is for S3 only, and empty if it is not given.
+ *
+ * @param url {@code s3://BUCKET/PREFIX}, or the absolute path of a directory
+ * @param endpoint the server's URL; empty for AWS
+ * @param caCertificates in PEM format; empty for the public CAs
+ */
+public record StoreLocation(
+        String url,
+        String endpoint,
+        String region,
+        String accessKeyId,
+        Secret secretAccessKey,
+        String caCertificates) {
+    private static final Pattern S3_URL =
+            Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{1,254})((?:/[^/\\p{Cc}]+)*)/?");
+
+    private static final int URL_MAX = 512;
+
+    /**
+     * @throws StorageException if the fields do not describe a location
+     */
+    public StoreLocation {
+        if (url.length() > URL_MAX || url.chars().anyMatch(Character::isISOControl)) {
+            throw StorageException.invalid(
+                    "the repository's URL is too long, or has control characters",
+                    "use up to " + URL_MAX + " printable characters");
+        }
+        if (url.startsWith("/")) {
+            if (!(endpoint + region + accessKeyId + caCertificates).isEmpty()) {
+                throw StorageException.invalid(
+                        url + " is a directory", "leave out the options for S3");
+            }
+        } else if (!S3_URL.matcher(url).matches()) {
+            throw StorageException.invalid(
+                    "the repository is neither s3://BUCKET/PREFIX nor an absolute path",
+                    "give the server's URL as the endpoint, and credentials separately");
+        } else {
+            checkS3(endpoint, region, accessKeyId, secretAccessKey);
+        }
+    }
+
+    private static void checkS3(String endpoint, String region, String keyId, Secret secret) {
+        if (!keyId.matches("[!-~]{1,256}") || secret.length() == 0) {
+            throw StorageException.invalid(
+                    "S3 needs an access key id and a secret access key", "give both");
+        }
+        if (!region.matches("[A-Za-z0-9_-]{0,64}")) {
+            throw StorageException.invalid("the region is invalid", "give one such as eu-west-1");
+        }
+        if (!endpoint.isEmpty() && !isEndpoint(endpoint)) {
+            throw StorageException.invalid(
+                    "the endpoint is not a server's URL",
+                    "write https://HOST or https://HOST:PORT, without bucket or credentials");
+        }
+    }
+
+    private static boolean isEndpoint(String text) {
+        try {
+            URI uri = new URI(text);
+            return text.matches("https?://[^/@?#]{1,300}/?")
+                    && uri.getHost() != null
+                    && uri.getPort() <= 0xffff;
+        } catch (URISyntaxException _) {
+            return false;
+        }
+    }
+
+    public static StoreLocation directory(Path path) {
+        return new StoreLocation(path.toString(), "", "", "", Secret.of(""), "");
+    }
+
+    public ObjectStore open() {
+        return open(_ -> {});
+    }
+
+    /**
+     * @param pace called with the size of each piece of an upload before it is sent; may block
+     */
+    public ObjectStore open(LongConsumer pace) {
+        Matcher s3 = S3_URL.matcher(url);
+        if (!s3.matches()) {
+            return new DirectoryStore(Path.of(url).normalize(), pace);
+        }
+        String prefix = s3.group(2).isEmpty() ? "" : s3.group(2).substring(1) + "/";
+        return new S3Store(S3Clients.create(this, pace), s3.group(1), prefix, url);
+    }
+}

@@ -1,0 +1,156 @@
+package io.ashlar.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ashlar.common.Secret;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The responses of S3's documentation that a healthy server does not give. */
+class S3ErrorsTest {
+    private static final String SECRET = "very-secret-access-key";
+
+    private record Response(int status, String body) {
+        static Response error(int status, String code) {
+            return new Response(
+                    status,
+                    "<Error><Code>"
+                            + code
+                            + "</Code><Message>signed with "
+                            + SECRET
+                            + "</Message></Error>");
+        }
+    }
+
+    private final Deque<Response> responses = new ConcurrentLinkedDeque<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer server;
+    private ObjectStore store;
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext(
+                "/",
+                exchange -> {
+                    requests.add(
+                            exchange.getRequestURI()
+                                    + " "
+                                    + exchange.getRequestHeaders().getFirst("Content-MD5")
+                                    + " "
+                                    + new String(
+                                            exchange.getRequestBody().readAllBytes(),
+                                            StandardCharsets.UTF_8));
+                    Response response =
+                            responses.size() > 1 ? responses.remove() : responses.element();
+                    byte[] body =
+                            exchange.getRequestMethod().equals("HEAD")
+                                    ? new byte[0]
+                                    : response.body().getBytes(StandardCharsets.UTF_8);
+                    exchange.sendResponseHeaders(
+                            response.status(), body.length == 0 ? -1 : body.length);
+                    exchange.getResponseBody().write(body);
+                    exchange.close();
+                });
+        server.start();
+        String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
+        store =
+                new StoreLocation("s3://bucket/rack", endpoint, "", "id", Secret.of(SECRET), "")
+                        .open();
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+        server.stop(0);
+    }
+
+    @Test
+    void throttlingAndServerErrorsAreRetriedWithTheWholeBody() {
+        responses.addAll(
+                List.of(
+                        Response.error(503, "SlowDown"),
+                        Response.error(500, "InternalError"),
+                        new Response(200, "")));
+        store.put("a", "abcdef".getBytes(StandardCharsets.US_ASCII), 3);
+
+        assertThat(requests).hasSize(3).containsOnly("/bucket/rack/a kAFQmDzST7DWlj99KOF/cg== abc");
+    }
+
+    @Test
+    void aListingContinuesPastAnEmptyPage() {
+        responses.addAll(List.of(page("a", "t1"), page(null, "t2"), page("b", null)));
+
+        assertThat(store.list("packs"))
+                .containsExactly(new ObjectStore.Entry("a", 7), new ObjectStore.Entry("b", 7));
+        assertThat(requests.getLast()).contains("continuation-token=t2");
+    }
+
+    private static Response page(String key, String token) {
+        return new Response(
+                200,
+                "<ListBucketResult><IsTruncated>"
+                        + (token != null)
+                        + "</IsTruncated>"
+                        + (key == null
+                                ? ""
+                                : "<Contents><Key>rack/packs/"
+                                        + key
+                                        + "</Key><Size>7</Size></Contents>")
+                        + (token == null
+                                ? ""
+                                : "<NextContinuationToken>" + token + "</NextContinuationToken>")
+                        + "</ListBucketResult>");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "404, NoSuchKey, MISSING, missing",
+        "416, InvalidRange, DAMAGED, truncated",
+        "404, NoSuchBucket, UNAVAILABLE, create the bucket",
+        "403, AccessDenied, UNAVAILABLE, allow the access key",
+        "403, SignatureDoesNotMatch, UNAVAILABLE, correct the credentials",
+        "403, InvalidObjectState, UNAVAILABLE, archive",
+        "507, XMinioStorageFull, UNAVAILABLE, free space"
+    })
+    void onlyAnAnswerAboutTheObjectCountsAsDataLoss(
+            int status, String code, StorageException.Kind kind, String remedy) {
+        responses.add(Response.error(status, code));
+
+        assertThatThrownBy(() -> store.get("a", 0, 4))
+                .isInstanceOfSatisfying(
+                        StorageException.class, e -> assertThat(e.kind()).isEqualTo(kind))
+                .hasMessageContaining(remedy)
+                .hasMessageNotContaining(SECRET)
+                .hasNoCause();
+    }
+
+    @Test
+    void aProxysNotFoundIsNoMissingObject() {
+        responses.add(new Response(404, "<html>no such host</html>"));
+
+        assertThatThrownBy(() -> store.size("a"))
+                .isInstanceOfSatisfying(
+                        StorageException.class, e -> assertThat(e.isDataLoss()).isFalse());
+    }
+
+    @Test
+    void anIgnoredRangeIsRefused() {
+        responses.add(new Response(200, "the whole object"));
+
+        assertThatThrownBy(() -> store.get("a", 4, 5)).hasMessageContaining("ignores the range");
+    }
+}
