@@ -9,6 +9,7 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-backup</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-metadata</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-chunk-store</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-replication</artifactId></dependency>

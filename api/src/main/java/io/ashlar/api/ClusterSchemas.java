@@ -100,7 +100,12 @@ public final class ClusterSchemas {
      * @param volumes whose keys are sealed with it
      * @param hosts whose secrets are sealed with it
      */
-    public record Key(String id, List<Integer> nodes, int volumes, int hosts) {}
+    public record Key(
+            String id,
+            List<Integer> nodes,
+            int volumes,
+            int hosts,
+            @Nullable Integer repositories) {}
 
     /**
      * The key of a sealed stream, never stored or logged.

@@ -98,6 +98,14 @@ public record PgRules(Set<Rule> off) {
         FLATTEN_COMMITTED,
         /** Flattening reads as of the newest layer, and writes to no older one. */
         FLATTEN_NEWEST,
+        /** A read of a block that only an unreachable base has is refused. */
+        BASE_OR_BUSY,
+        /** A trim masks the blocks of a volume's base. */
+        TRIM_HIDES_BASE,
+        /** Blocks of a base are not written over the volume's own. */
+        FILL_SPARES_OWN,
+        /** A fill ends only when the writes that made copies unnecessary are committed. */
+        FILL_COMMITTED,
         /** A request is executed only in the primary term that it was sent to. */
         REQUEST_LEAD,
         /** A repair is ordered with the writes to its range, like any log entry. */

@@ -22,9 +22,9 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
 import io.ashlar.replication.group.shared.LearnShare;
-import io.ashlar.replication.group.shared.MergeTurns;
 import io.ashlar.replication.group.shared.ReconcileBudget;
 import io.ashlar.replication.group.shared.ScrubBudget;
+import io.ashlar.replication.group.shared.Turns;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import io.ashlar.replication.latency.LatencyMonitor;
 import io.ashlar.replication.lease.Leases;
@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * #start}.
  */
 public final class ReplicationNode implements BlockGroups {
+    private static final int MERGES_PER_DEVICE_MAX = 2;
+    private static final int FILLS_PER_SOURCE_MAX = 4;
+
     private record ConfigIndex(ControlState of, long index) {}
 
     private final GroupEnvironment environment;
@@ -87,6 +90,7 @@ public final class ReplicationNode implements BlockGroups {
             PeerTransport transport,
             MetadataClient metadata,
             VolumeCiphers ciphers,
+            ExternalImages images,
             List<ChunkDevice> devices,
             List<Shard> shards,
             Shard livenessShard,
@@ -128,7 +132,9 @@ public final class ReplicationNode implements BlockGroups {
                         new LearnShare(transport.self().node(), settings.learnBytesInFlight()),
                         new ReconcileBudget(settings.reconcileBytes()),
                         new VolumeChanges.Cache(),
-                        new MergeTurns(),
+                        new Turns<>(MERGES_PER_DEVICE_MAX),
+                        new Turns<>(FILLS_PER_SOURCE_MAX),
+                        images,
                         clock.nanos(),
                         fatal);
         this.groups = new LocalGroups(environment, this.devices, shards);

@@ -82,6 +82,7 @@ public record Options(
      * @param changesPools whether volumes move between two pools
      * @param keepers whether two hosts take turns write-protecting an extra volume
      * @param remaps whether an extra volume is remapped from host to host
+     * @param restores whether the clone workload also creates volumes with external bases
      */
     public record Load(
             int volumes,
@@ -102,7 +103,8 @@ public record Options(
             boolean grafts,
             boolean changesPools,
             boolean keepers,
-            boolean remaps) {
+            boolean remaps,
+            boolean restores) {
         /** With busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
             return changed(next -> {
@@ -121,6 +123,11 @@ public record Options(
         /** With two hosts that take turns write-protecting an extra volume. */
         public Load kept() {
             return changed(next -> next.keepers = true);
+        }
+
+        /** With volumes that are filled from external bases. */
+        public Load restoring() {
+            return grafted().changed(next -> next.restores = true);
         }
 
         /** With an extra volume that is remapped from host to host. */
@@ -212,6 +219,7 @@ public record Options(
             boolean changesPools;
             boolean keepers;
             boolean remaps;
+            boolean restores;
 
             Draft(Load from) {
                 volumes = from.volumes;
@@ -233,6 +241,7 @@ public record Options(
                 changesPools = from.changesPools;
                 keepers = from.keepers;
                 remaps = from.remaps;
+                restores = from.restores;
             }
 
             Load done() {
@@ -255,7 +264,8 @@ public record Options(
                         grafts,
                         changesPools,
                         keepers,
-                        remaps);
+                        remaps,
+                        restores);
             }
         }
     }
@@ -329,6 +339,7 @@ public record Options(
                 false,
                 keepsMarks ? 0.3 : 0,
                 0,
+                false,
                 false,
                 false,
                 false,

@@ -17,6 +17,7 @@ import io.ashlar.replication.ScrubSettings;
 import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.VolumeCiphers;
 import io.ashlar.replication.group.PlacementGroup;
+import io.ashlar.simulation.workload.SimImages;
 import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimMetadata;
 import io.ashlar.simulation.world.SimProcess;
@@ -139,6 +140,7 @@ public final class ReplicationProgram implements NodeProgram {
                         transport,
                         metadata,
                         new VolumeCiphers(() -> SimKeys.CLUSTER),
+                        new SimImages(process),
                         devices,
                         loops,
                         process.shard("liveness"),

@@ -452,7 +452,12 @@ public enum Scenario {
             },
             Scenario::restless),
     /** A volume is moved from host to host, while views lag and writes are slow. */
-    REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped()));
+    REMAPPED(drawn -> rightsThatChange(drawn, drawn.load().remapped())),
+    /** Volumes that are filled from a failing base, while members and primaries change. */
+    RESTORES(drawn -> drawn.on(4, 2, 1, 2).under(drawn.load().comparing(1, 0).restoring())),
+    /** Fills that end while writes to their volumes are lost with their primary. */
+    STRANDED_RESTORES(
+            drawn -> STRANDED_GRAFTS.options.apply(drawn.under(drawn.load().restoring())));
 
     /** One in this many random runs has the reservation workload. */
     private static final int RUNS_PER_RIVALRY = 4;
@@ -462,6 +467,9 @@ public enum Scenario {
 
     /** One in this many has the clone workload. */
     private static final int RUNS_PER_GRAFTER = 5;
+
+    /** One in this many has the clone workload with external bases. */
+    private static final int RUNS_PER_RESTORES = 15;
 
     /** One in this many has QoS limits. */
     private static final int RUNS_PER_LIMITS = 4;
@@ -502,6 +510,9 @@ public enum Scenario {
         }
         if (isRandom && seed % RUNS_PER_GRAFTER == 2) {
             drawn = drawn.under(drawn.load().grafted());
+        }
+        if (isRandom && seed % RUNS_PER_RESTORES == 7) {
+            drawn = drawn.under(drawn.load().restoring());
         }
         if (isRandom && seed % RUNS_PER_LIMITS == 1) {
             drawn = drawn.withLimits();
@@ -649,6 +660,7 @@ public enum Scenario {
                                 false,
                                 0,
                                 0,
+                                false,
                                 false,
                                 false,
                                 false,

@@ -146,7 +146,13 @@ public final class SimulatedCluster
             world.after(GROWTH_NANOS, this::grow);
         }
         if (options.load().grafts()) {
-            grafter = new CloneWorkload(world, this, Founding.POOL, Founding.CHUNK_BYTES);
+            grafter =
+                    new CloneWorkload(
+                            world,
+                            this,
+                            Founding.POOL,
+                            Founding.CHUNK_BYTES,
+                            options.load().restores());
             grafter.start();
         }
         if (options.load().changesPools()) {

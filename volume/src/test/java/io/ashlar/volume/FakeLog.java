@@ -10,6 +10,7 @@ import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
+import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
@@ -70,7 +71,8 @@ final class FakeLog {
                         ImportBook.EMPTY,
                         Access.EMPTY,
                         MappingBook.EMPTY,
-                        Projects.EMPTY));
+                        Projects.EMPTY,
+                        BackupBook.EMPTY));
     }
 
     ControlState newest() {
@@ -166,7 +168,8 @@ final class FakeLog {
                         state.imports(),
                         state.access(),
                         state.mappingBook(),
-                        state.projects()));
+                        state.projects(),
+                        state.backups()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 

@@ -16,11 +16,15 @@ import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.reservation.ReservationChange;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.CopyPointRecord;
 import io.ashlar.metadata.state.Durability;
+import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.JobKind;
@@ -858,6 +862,52 @@ public sealed interface Command {
 
     /** Puts a host into a project, or takes it out. */
     record AssignHost(String project, String host, boolean isMember) implements Version2 {}
+
+    /**
+     * Adds or replaces a backup repository.
+     *
+     * @param expected its present secrets; empty if it must be new
+     */
+    record SetBackupRepository(BackupRepository repository, Optional<Sealed> expected)
+            implements Version2 {}
+
+    /** Removes a repository that is not in use. Its backups stay. */
+    record DeleteBackupRepository(String name) implements Version2 {}
+
+    /**
+     * Creates or updates a backup policy.
+     *
+     * @param series used if the policy is new, or has another repository
+     */
+    record SetBackupPolicy(
+            String name,
+            SortedSet<VolumeId> volumes,
+            BackupPolicy.Settings settings,
+            UUID series,
+            long millis)
+            implements Version2 {}
+
+    /** Deletes a policy. Its backups stay. */
+    record DeleteBackupPolicy(String name) implements Version2 {}
+
+    /** Replaces the status of a policy that is still at that revision. */
+    record SetBackupStatus(String policy, long expectedRevision, BackupStatus status)
+            implements Version2 {}
+
+    /**
+     * Changes a policy's status and takes snapshots, which become the layers of its running backup.
+     */
+    record BeginBackup(SetBackupStatus change, TakeSnapshots snapshots) implements Version2 {}
+
+    /**
+     * Creates a volume that reads as its base, and starts the job that fills it. The result's value
+     * is the volume's id.
+     */
+    record CreateWithBase(Command creation, ExternalBase base, JobStamp stamp) implements Version2 {
+        public CreateWithBase {
+            checkIsNoRequest(creation);
+        }
+    }
 
     private static void checkIsNoRequest(Command change) {
         Check.argument(

@@ -31,6 +31,9 @@ final class Constraints {
         if (refusal == null) {
             refusal = SnapshotViews.refusal(step, after);
         }
+        if (refusal == null) {
+            refusal = FillRules.refusal(step, after);
+        }
         return refusal != null ? refusal : new Result(after, result.outcome());
     }
 

@@ -144,6 +144,13 @@ public final class ControlStateMachine {
             case Command.SetQuotas c -> ProjectRules.setQuotas(step, c);
             case Command.DeleteProject c -> ProjectRules.delete(step, c);
             case Command.AssignHost c -> ProjectRules.assignHost(step, c);
+            case Command.SetBackupRepository c -> BackupRules.setRepository(step, c);
+            case Command.DeleteBackupRepository c -> BackupRules.deleteRepository(step, c);
+            case Command.SetBackupPolicy c -> BackupRules.setPolicy(step, c);
+            case Command.DeleteBackupPolicy c -> BackupRules.deletePolicy(step, c);
+            case Command.SetBackupStatus c -> BackupRules.setStatus(step, c);
+            case Command.BeginBackup c -> BackupRules.begin(step, c);
+            case Command.CreateWithBase c -> FillRules.create(step, c);
             case Command.CreateToken c -> AccessRules.createToken(step, c.token());
             case Command.IssueToken c -> AccessRules.issueToken(step, c);
             case Command.RevokeToken c -> AccessRules.revokeToken(step, c);

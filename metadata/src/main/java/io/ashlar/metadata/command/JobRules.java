@@ -138,7 +138,8 @@ final class JobRules {
             return step.rejected(
                     Reason.STALE, "volume " + volume.name() + " was rolled back meanwhile");
         }
-        if (volume.layers().below().isEmpty()) {
+        if (volume.layers().below().isEmpty()
+                && !step.state().backups().bases().containsKey(volume.id())) {
             return step.rejected(
                     Reason.INVALID,
                     "volume "
@@ -183,6 +184,14 @@ final class JobRules {
             return step.rejected(
                     Reason.STALE,
                     "job " + job.id() + " is " + job.state() + " already; start another one");
+        }
+        if (command.wish() == Command.ChangeJob.Wish.CANCEL
+                && job.kind() instanceof JobKind.Flatten(var volume, _)
+                && state.backups().bases().containsKey(volume)) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    state.nameOf(volume)
+                            + " depends on its backup or image until this job ends; pause the job, or delete the volume");
         }
         return switch (command.wish()) {
             case PAUSE -> step.applied(with(state, job.paused(true, step.index())), job.id());
@@ -275,12 +284,13 @@ final class JobRules {
                                 step.index())));
     }
 
-    /** If the job was a flatten, removes the volume's dependency on its parent layers. */
+    /** If the job was a flatten, removes the volume's dependency on its parent layers or base. */
     private static ControlState flattened(ControlState state, JobKind kind) {
         if (kind instanceof JobKind.Flatten(var id, long since)) {
             VolumeRecord volume = state.volumes().get(id);
             if (volume != null && volume.layers().since() == since) {
-                return state.withVolume(volume.with(volume.layers().flattened()));
+                return state.withVolume(volume.with(volume.layers().flattened()))
+                        .withBackups(state.backups().withBase(id, null));
             }
         }
         return state;

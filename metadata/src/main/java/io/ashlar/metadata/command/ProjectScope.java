@@ -74,6 +74,7 @@ final class ProjectScope {
                 state.versions(),
                 state.recovery(),
                 state.access(),
+                state.backups().repositories(),
                 state.projects());
     }
 

@@ -433,7 +433,7 @@ public final class VolumeRules {
     }
 
     /** A volume that is known to exist. */
-    static VolumeRecord present(ControlState state, VolumeId volume) {
+    public static VolumeRecord present(ControlState state, VolumeId volume) {
         return java.util.Objects.requireNonNull(state.volumes().get(volume), "a volume");
     }
 

@@ -60,6 +60,7 @@ final class JobController {
         situation.state().jobs().open().forEach(keeper::advance);
         keeper.beginRebuilds();
         keeper.beginRebalance();
+        keeper.resumeFills();
         return keeper.commands;
     }
 
@@ -96,6 +97,19 @@ final class JobController {
 
     private boolean cancelHolds() {
         return situation.rules().has(Rule.CANCEL_HOLDS);
+    }
+
+    /** A fill's job ends when its volume goes to the trash, or in a recovery. */
+    private void resumeFills() {
+        for (VolumeId id : state.backups().bases().keySet()) {
+            VolumeRecord volume = state.volumes().get(id);
+            if (volume != null && !volume.isTrashed() && !state.recovery().isOpen()) {
+                JobKind kind = new JobKind.Flatten(id, volume.layers().since());
+                if (state.jobs().openLike(kind).isEmpty()) {
+                    commands.add(new Command.StartJob(kind, stamp));
+                }
+            }
+        }
     }
 
     private void beginRebalance() {

@@ -7,6 +7,8 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.recovery.ReplicaChoice.Found;
 import io.ashlar.metadata.recovery.VolumeChunks.Location;
 import io.ashlar.metadata.state.Access;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.JobKind;
@@ -19,6 +21,7 @@ import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.VolumeRecord;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -104,6 +107,7 @@ public final class RecoveryPlan {
         isOutdated |= saved.mayBeOld() || !holds.isEmpty() || !unknownPools.isEmpty();
         holdVolumes();
         cancelJobs(nowMillis);
+        beginSeries(nowMillis);
         conclude();
     }
 
@@ -293,6 +297,19 @@ public final class RecoveryPlan {
                                                         stamp,
                                                         state.index())));
             }
+        }
+    }
+
+    /**
+     * The repository may have newer runs than the state knows, whose numbers must not be reused.
+     */
+    private void beginSeries(long nowMillis) {
+        for (BackupPolicy policy : old.backups().policies().values()) {
+            String seed = policy.status().series() + "/" + generation;
+            UUID series = UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8));
+            BackupPolicy renewed =
+                    policy.with(BackupStatus.begin(series, nowMillis), state.index());
+            state = state.withBackups(state.backups().withPolicy(policy.name(), renewed));
         }
     }
 

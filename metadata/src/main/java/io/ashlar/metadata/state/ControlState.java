@@ -40,6 +40,7 @@ import java.util.UUID;
  * @param access API tokens and the keys of nodes
  * @param mappingBook the modes of mappings, and fenced hosts
  * @param projects with their quotas and hosts
+ * @param backups repositories, policies, and the external bases of volumes
  */
 public record ControlState(
         long index,
@@ -64,7 +65,8 @@ public record ControlState(
         ImportBook imports,
         Access access,
         MappingBook mappingBook,
-        Projects projects) {
+        Projects projects,
+        BackupBook backups) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -90,7 +92,8 @@ public record ControlState(
                     ImportBook.EMPTY,
                     Access.EMPTY,
                     MappingBook.EMPTY,
-                    Projects.EMPTY);
+                    Projects.EMPTY,
+                    BackupBook.EMPTY);
 
     /** The state before the first command: no cluster yet, nothing in it. */
     public static ControlState initial() {
@@ -151,6 +154,11 @@ public record ControlState(
             }
         }
         return false;
+    }
+
+    /** Whether a volume is being imported or filled, so that it cannot have a snapshot. */
+    public boolean isIncomplete(VolumeId volume) {
+        return imports.running().containsKey(volume) || backups.bases().containsKey(volume);
     }
 
     public Optional<Pool> poolNamed(String name) {
@@ -271,11 +279,14 @@ public record ControlState(
         return next.done().withoutSettingsOf(volume);
     }
 
-    /** A copy in which the volume has no QoS limits and is in no schedule. */
+    /**
+     * A copy in which the volume has no QoS limits and no base, and is in no schedule or policy.
+     */
     public ControlState withoutSettingsOf(VolumeId volume) {
         Draft next = new Draft(this);
         next.qos = qos.with(volume, QosLimits.NONE);
         next.schedules = schedulesWithout(volume);
+        next.backups = backups.without(volume);
         return next.done();
     }
 
@@ -422,6 +433,12 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withBackups(BackupBook others) {
+        Draft next = new Draft(this);
+        next.backups = others;
+        return next.done();
+    }
+
     private static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
         TreeMap<K, V> copy = new TreeMap<>(map);
         copy.put(key, value);
@@ -459,6 +476,7 @@ public record ControlState(
         Access access;
         MappingBook mappingBook;
         Projects projects;
+        BackupBook backups;
 
         Draft(ControlState from) {
             index = from.index;
@@ -484,6 +502,7 @@ public record ControlState(
             access = from.access;
             mappingBook = from.mappingBook;
             projects = from.projects;
+            backups = from.backups;
         }
 
         ControlState done() {
@@ -510,7 +529,8 @@ public record ControlState(
                     imports,
                     access,
                     mappingBook,
-                    projects);
+                    projects,
+                    backups);
         }
     }
 }

@@ -34,7 +34,8 @@ public sealed interface JobKind {
     record Scrub(Optional<VolumeId> volume, boolean deep) implements JobKind {}
 
     /**
-     * Copies all inherited blocks into a volume, which then depends on no other layers.
+     * Copies all inherited blocks into a volume, which then depends on no other layers and no
+     * {@link ExternalBase}.
      *
      * @param since {@link VolumeLayers#since}, which detects a rollback during the job
      */

@@ -125,5 +125,21 @@ public final class Limits {
     /** Characters of the subject of a health condition. */
     public static final int HEALTH_SUBJECT_MAX = 128;
 
+    public static final int BACKUP_REPOSITORIES_MAX = 64;
+    public static final int BACKUP_POLICIES_MAX = 1024;
+    public static final int VOLUMES_PER_BACKUP_MAX = 256;
+
+    /** The sum of a policy's retention counts. */
+    public static final int BACKUPS_KEPT_MAX = 2000;
+
+    /** Characters of a policy's error. */
+    public static final int BACKUP_ERROR_MAX = 600;
+
+    /** Characters of a repository's CA certificates. */
+    public static final int CA_CERTIFICATES_MAX = 16_384;
+
+    /** Volumes that are being filled from a backup or an image. */
+    public static final int EXTERNAL_BASES_MAX = 512;
+
     private Limits() {}
 }

@@ -98,7 +98,11 @@ public final class ProjectView {
                         ofOwnVolumes(state.imports().origins())),
                 Access.EMPTY,
                 mappingBook(),
-                Projects.EMPTY);
+                Projects.EMPTY,
+                new BackupBook(
+                        Collections.emptySortedMap(),
+                        Collections.emptySortedMap(),
+                        ofOwnVolumes(state.backups().bases())));
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {

@@ -84,6 +84,19 @@ public final class ProtoCommandCodec {
                     message.getNoteScrubsBuilder()
                             .setPrimary(primary.value())
                             .addAllMarks(ProtoScrubCodec.toMessages(marks));
+            case Command.SetBackupRepository c ->
+                    message.setSetBackupRepository(ProtoBackupCodec.toMessage(c));
+            case Command.DeleteBackupRepository(var name) ->
+                    message.setDeleteBackupRepository(name);
+            case Command.SetBackupPolicy c ->
+                    message.setSetBackupPolicy(ProtoBackupCodec.toMessage(c));
+            case Command.DeleteBackupPolicy(var name) -> message.setDeleteBackupPolicy(name);
+            case Command.SetBackupStatus c ->
+                    message.setSetBackupStatus(ProtoBackupStatusCodec.toMessage(c));
+            case Command.BeginBackup c ->
+                    message.setBeginBackup(ProtoBackupStatusCodec.toMessage(c));
+            case Command.CreateWithBase c ->
+                    message.setCreateWithBase(ProtoBackupCodec.toMessage(c));
             case Command.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
         }
         return message.build();
@@ -157,6 +170,15 @@ public final class ProtoCommandCodec {
                             new NodeId(message.getNoteScrubs().getPrimary()),
                             ProtoScrubCodec.read(message.getNoteScrubs().getMarksList()));
             case DRAIN_DEVICE -> ProtoDeviceCodec.read(message.getDrainDevice());
+            case SET_BACKUP_REPOSITORY -> ProtoBackupCodec.read(message.getSetBackupRepository());
+            case DELETE_BACKUP_REPOSITORY ->
+                    new Command.DeleteBackupRepository(message.getDeleteBackupRepository());
+            case SET_BACKUP_POLICY -> ProtoBackupCodec.read(message.getSetBackupPolicy());
+            case DELETE_BACKUP_POLICY ->
+                    new Command.DeleteBackupPolicy(message.getDeleteBackupPolicy());
+            case SET_BACKUP_STATUS -> ProtoBackupStatusCodec.read(message.getSetBackupStatus());
+            case BEGIN_BACKUP -> ProtoBackupStatusCodec.read(message.getBeginBackup());
+            case CREATE_WITH_BASE -> ProtoBackupCodec.read(message.getCreateWithBase());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -47,6 +47,7 @@ public final class ProtoStateCodec {
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
         ProtoMappingCodec.write(message, state.mappingBook());
         ProtoProjectCodec.write(message, state.projects());
+        ProtoBackupCodec.write(message, state.backups());
         return message.build();
     }
 
@@ -60,6 +61,7 @@ public final class ProtoStateCodec {
         state = state.withAdministration(state.administration().withVoters(message.getVoters()));
         state = state.withMappingBook(ProtoMappingCodec.read(message));
         state = state.withProjects(ProtoProjectCodec.read(message));
+        state = state.withBackups(ProtoBackupCodec.read(message, state));
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {
             state = state.withPool(changed(state, changes), List.of());
         }

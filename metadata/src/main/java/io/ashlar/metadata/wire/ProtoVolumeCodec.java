@@ -191,14 +191,14 @@ final class ProtoVolumeCodec {
         return labels;
     }
 
-    private static Proto.Uuid toMessage(UUID id) {
+    static Proto.Uuid toMessage(UUID id) {
         return Proto.Uuid.newBuilder()
                 .setHigh(id.getMostSignificantBits())
                 .setLow(id.getLeastSignificantBits())
                 .build();
     }
 
-    private static UUID uuid(Proto.Uuid message) {
+    static UUID uuid(Proto.Uuid message) {
         return new UUID(message.getHigh(), message.getLow());
     }
 }

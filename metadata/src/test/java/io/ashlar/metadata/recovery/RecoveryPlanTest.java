@@ -11,6 +11,8 @@ import io.ashlar.metadata.command.Command.ReconfigureGroup.Change;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.BackupBook;
+import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Placement;
@@ -21,6 +23,7 @@ import io.ashlar.metadata.state.Survey.Layer;
 import io.ashlar.metadata.state.Survey.Replica;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.wire.BackupCodec;
+import io.ashlar.metadata.wire.BackupSamples;
 import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -106,6 +109,24 @@ class RecoveryPlanTest {
         assertThat(state.volumes().get(db).accessEpoch()).isGreaterThan(1000);
         assertThat(state.volumes().get(db).layers().since()).isEqualTo(1);
         assertThat(state.placementGroups().values()).allMatch(group -> group.epoch() >= NOW);
+    }
+
+    @Test
+    void aBackupPolicyBeginsANewSeriesAndAFillingVolumeKeepsItsBase() {
+        cluster.applied(
+                new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()));
+        cluster.applied(BackupSamples.policy(db));
+        cluster.applied(BackupSamples.status(cluster.index()));
+        cluster.applied(
+                new Command.CreateWithBase(
+                        cluster.volume("restored", -1), BackupSamples.BASE, Fixture.STAMP));
+
+        BackupBook book = plan(survey(1, replica(1, GROUP, epoch, 9))).state().backups();
+
+        BackupStatus status = book.policies().get("nightly").status();
+        assertThat(status.series()).isNotEqualTo(BackupSamples.SERIES);
+        assertThat(status.last()).isEmpty();
+        assertThat(book.bases()).containsValue(BackupSamples.BASE);
     }
 
     @Test

@@ -15,6 +15,8 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.ProjectAmounts;
@@ -30,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -105,6 +108,25 @@ class ProtoCodecTest {
                     new Command.SetQuotas("acme", new ProjectAmounts(1, 2, 3, 4)),
                     new Command.DeleteProject("acme"),
                     new Command.AssignHost("acme", "h", true),
+                    new Command.SetBackupRepository(
+                            BackupSamples.REPOSITORY,
+                            Optional.of(BackupSamples.REPOSITORY.secrets())),
+                    new Command.DeleteBackupRepository("offsite"),
+                    BackupSamples.policy(new VolumeId(1)),
+                    new Command.DeleteBackupPolicy("nightly"),
+                    BackupSamples.status(7),
+                    new Command.BeginBackup(
+                            BackupSamples.status(7),
+                            Command.TakeSnapshots.at(
+                                    new TreeMap<>(Map.of(new VolumeId(1), 2L)), "s", 1000)),
+                    new Command.CreateWithBase(
+                            new Command.CreateHost("h"),
+                            BackupSamples.BASE,
+                            new JobStamp(new NodeId(4), 1000, true)),
+                    new Command.CreateWithBase(
+                            new Command.CreateHost("h"),
+                            new ExternalBase.OfNbd("nbd://server/disk", 512),
+                            new JobStamp(new NodeId(4), 1000, true)),
                     new Command.SetVoters(5),
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),

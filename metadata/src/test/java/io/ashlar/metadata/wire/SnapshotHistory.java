@@ -469,6 +469,7 @@ final class SnapshotHistory {
         state = withSplitPool(state);
         state = withVolumeExtras(state);
         state = withModesAndProjects(state);
+        state = withBackups(state);
         state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
         NodeRecord node = Fixture.node(66, 1, "rack", 2);
         state =
@@ -525,6 +526,22 @@ final class SnapshotHistory {
                         new Command.MapSnapshot(
                                 new Command.MapWithMode(host, volume, 102, mode, false), 1, owner),
                         new Command.FenceHost(host.name(), true))
+                .state();
+    }
+
+    private static ControlState withBackups(ControlState state) {
+        VolumeRecord model = state.volumes().firstEntry().getValue();
+        String pool = state.pools().firstEntry().getValue().name();
+        ProcessId owner = Fixture.node(65, 1, "rack", 0).process();
+        var creation =
+                new Command.CreateVolume(
+                        "restored", pool, 4096, model.chunkBytes(), 512, 0, owner, -1);
+        return after(
+                        new Snapshot(state, new SessionImage(0, new TreeMap<>())),
+                        new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty()),
+                        new Command.CreateWithBase(creation, BackupSamples.BASE, Fixture.STAMP),
+                        BackupSamples.policy(new VolumeId(state.nextVolumeId())),
+                        BackupSamples.status(state.index() + 3))
                 .state();
     }
 

@@ -12,6 +12,9 @@ import io.ashlar.node.api.access.JoinTokens;
 import io.ashlar.node.api.access.KeyHandlers;
 import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.node.api.access.TokenHandlers;
+import io.ashlar.node.api.backups.PolicyHandlers;
+import io.ashlar.node.api.backups.RepositoryHandlers;
+import io.ashlar.node.api.backups.RestoreHandlers;
 import io.ashlar.node.api.cluster.ClusterHandlers;
 import io.ashlar.node.api.cluster.DeviceHandlers;
 import io.ashlar.node.api.cluster.JobHandlers;
@@ -48,6 +51,7 @@ import io.ashlar.node.api.volumes.QosHandlers;
 import io.ashlar.node.api.volumes.ResizeHandler;
 import io.ashlar.node.api.volumes.TrashHandlers;
 import io.ashlar.node.api.volumes.VolumeHandlers;
+import io.ashlar.node.backup.Repositories;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -135,6 +139,10 @@ public final class AdminApi {
         new ImportHandlers(control, local, volumes, snapshots, contents, throttle)
                 .addRoutes(routes);
 
+        Repositories repositories = new Repositories(() -> local.keys().keys());
+        new RepositoryHandlers(control, local, peers, keys, repositories).addRoutes(routes);
+        new PolicyHandlers(control).addRoutes(routes);
+        new RestoreHandlers(control, volumes, stamps, repositories).addRoutes(routes);
         hosts.addRoutes(routes);
         new HostSecretHandlers(control, keys, hosts).addRoutes(routes);
         new HostGroupHandlers(control, unmapping, mapper).addRoutes(routes);

@@ -43,19 +43,24 @@ public final class ApiException extends RuntimeException {
     /** Converts a rejection by the state machine, whose messages read "problem; remedy". */
     public static ApiException of(Outcome.Rejected rejected) {
         String message = rejected.message();
+        return switch (rejected.reason()) {
+            case NOT_FOUND -> of(404, "not_found", message);
+            case EXISTS -> of(409, "exists", message);
+            case STALE -> of(409, "stale", message);
+            case INVALID -> of(400, "invalid", message);
+            case IN_USE -> of(409, "in_use", message);
+            case QUOTA -> of(409, "quota_exceeded", message);
+            case FORBIDDEN -> of(403, "forbidden", message);
+            case VERSION -> of(409, "format_version", message);
+        };
+    }
+
+    /** For a message in the form "problem; remedy". */
+    public static ApiException of(int status, String code, String message) {
         int semicolon = message.lastIndexOf("; ");
         String problem = semicolon < 0 ? message : message.substring(0, semicolon);
         String remedy = semicolon < 0 ? "correct the request" : message.substring(semicolon + 2);
-        return switch (rejected.reason()) {
-            case NOT_FOUND -> new ApiException(404, "not_found", problem, remedy);
-            case EXISTS -> new ApiException(409, "exists", problem, remedy);
-            case STALE -> new ApiException(409, "stale", problem, remedy);
-            case INVALID -> new ApiException(400, "invalid", problem, remedy);
-            case IN_USE -> new ApiException(409, "in_use", problem, remedy);
-            case QUOTA -> new ApiException(409, "quota_exceeded", problem, remedy);
-            case FORBIDDEN -> new ApiException(403, "forbidden", problem, remedy);
-            case VERSION -> new ApiException(409, "format_version", problem, remedy);
-        };
+        return new ApiException(status, code, problem, remedy);
     }
 
     /** Whether callers conclude from this error that the request has changed nothing. */

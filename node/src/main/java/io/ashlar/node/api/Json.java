@@ -25,7 +25,7 @@ public final class Json {
      * For requests to other nodes, which may run another build: a response may have more fields or
      * fewer, and a request leaves out the fields that it does not use.
      */
-    static final JsonMapper PEERS =
+    public static final JsonMapper PEERS =
             MAPPER.rebuild()
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

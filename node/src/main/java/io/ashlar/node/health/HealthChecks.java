@@ -61,6 +61,7 @@ public final class HealthChecks {
         StorageChecks.run(survey, raise);
         KeyChecks.run(survey, raise);
         SnapshotChecks.run(survey, raise);
+        BackupChecks.run(survey, raise);
         JobChecks.run(survey, raise);
         UpgradeChecks.run(survey, raise);
         RecoveryChecks.run(survey, raise);

@@ -38,7 +38,8 @@ public enum HealthCode {
     METADATA_DISK_LOW(WARNING, "The node stops if it cannot write its Raft log."),
     BACKUP_FAILED(WARNING, "A recovery from this disk would start from an older control state."),
     VOLUME_HELD(CRITICAL, "Hosts do not see the volume."),
-    RECOVERY_OPEN(WARNING, "No space is freed, the trash is kept, and snapshot schedules pause."),
+    RECOVERY_OPEN(
+            WARNING, "No space is freed, the trash is kept, and schedules and backups pause."),
     BLOCKS_LOST(CRITICAL, "Reads of these blocks fail until they are written again."),
     READS_FAILED(CRITICAL, "Hosts get read errors for blocks that are damaged on all replicas."),
     REPLICAS_INCONSISTENT(CRITICAL, "A disk lost or misplaced a write; reads may have been wrong."),
@@ -53,7 +54,11 @@ public enum HealthCode {
     CA_NOT_YET_VALID(
             WARNING, "Browsers, curl, Prometheus and Ansible refuse the nodes' certificates."),
     SCHEDULE_LATE(WARNING, "The newest snapshots are older than the schedule promises."),
-    SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots."),
+    SCHEDULE_SKIPS_VOLUME(WARNING, "The volume gets no scheduled snapshots or backups."),
+    VOLUME_BACKUP_FAILED(WARNING, "The policy's backups or their verification wait for a retry."),
+    VOLUME_BACKUP_OVERDUE(WARNING, "The newest backup is older than the policy promises."),
+    VOLUME_BACKUP_DAMAGED(WARNING, "Parts of these backups cannot be restored."),
+    RESTORE_STALLED(CRITICAL, "Reads of blocks that are not copied yet wait, and then fail."),
     SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
     JOB_FAILED(WARNING, "What the job was started for is not done."),
     JOB_WAITING(INFO, "The job makes no progress."),

@@ -3,6 +3,7 @@ package io.ashlar.node.health;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.crypt.KeyId;
+import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +24,7 @@ final class KeyChecks {
     static void run(ClusterSurvey survey, Consumer<Condition> raise) {
         ControlState state = survey.state();
         SortedMap<String, Users> users = usersByKey(state);
-        survey.answers().values().forEach(answer -> checkNode(answer, users, raise));
+        survey.answers().values().forEach(answer -> checkNode(state, answer, users, raise));
         long unencrypted =
                 state.hosts().values().stream().filter(host -> host.clear().isPresent()).count();
         if (unencrypted > 0) {
@@ -51,7 +52,10 @@ final class KeyChecks {
     }
 
     private static void checkNode(
-            NodeSchemas.Local answer, SortedMap<String, Users> users, Consumer<Condition> raise) {
+            ControlState state,
+            NodeSchemas.Local answer,
+            SortedMap<String, Users> users,
+            Consumer<Condition> raise) {
         String subject = Subjects.node(answer.node());
         NodeSchemas.NodeKeys keys = answer.keys();
         List<String> known = keys == null ? List.of() : keys.ids();
@@ -66,6 +70,17 @@ final class KeyChecks {
                                 "put it back into the key file"));
             }
         });
+        for (BackupRepository repository : state.backups().repositories().values()) {
+            String key = repository.secrets().key().toString();
+            if (!known.contains(key)) {
+                raise.accept(
+                        HealthCode.KEY_MISSING.about(
+                                subject,
+                                "node %s: cluster key %s is missing, so repository %s is inaccessible there"
+                                        .formatted(answer.node(), key, repository.name()),
+                                "put it back into the key file"));
+            }
+        }
         if (keys != null && keys.problem() != null) {
             raise.accept(
                     HealthCode.KEY_FILE_INVALID.about(

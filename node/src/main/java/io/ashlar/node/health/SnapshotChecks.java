@@ -64,19 +64,21 @@ final class SnapshotChecks {
     private static void checkImports(
             ControlState state, SnapshotSchedule schedule, Consumer<Condition> raise) {
         String newest = schedule.snapshotName(schedule.doneMillis());
-        for (VolumeId id : state.imports().running().keySet()) {
+        for (VolumeId id : schedule.volumes()) {
             VolumeRecord volume = state.volumes().get(id);
             if (volume != null
                     && !volume.isTrashed()
-                    && schedule.volumes().contains(id)
+                    && state.isIncomplete(id)
                     && volume.layers().snapshotNamed(newest).isEmpty()) {
                 raise.accept(
                         HealthCode.SCHEDULE_SKIPS_VOLUME.about(
                                 Subjects.volume(volume.name()),
                                 "schedule %s skips volume %s, which is being imported"
                                         .formatted(schedule.name(), volume.name()),
-                                "finish the import with 'ashlar volume import --resume', or cancel"
-                                        + " it with --cancel"));
+                                state.backups().bases().containsKey(id)
+                                        ? "wait for its job"
+                                        : "finish the import with 'ashlar volume import --resume', or cancel"
+                                                + " it with --cancel"));
             }
         }
     }

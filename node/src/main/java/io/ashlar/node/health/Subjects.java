@@ -9,7 +9,8 @@ public final class Subjects {
     public static final String CLUSTER = "cluster";
 
     private static final Pattern VALID =
-            Pattern.compile("cluster|(node|link|device|pool|volume|schedule|job)/[!-~]{1,100}");
+            Pattern.compile(
+                    "cluster|(node|link|device|pool|volume|schedule|policy|job)/[!-~]{1,100}");
 
     private Subjects() {}
 

@@ -45,7 +45,10 @@ public final class Logging {
         if (!root.isDebugEnabled()) {
             // Libraries are verbose at "info", and Ratis's gRPC transport warns several times a
             // second while a peer is down.
-            for (String library : new String[] {"org.apache.ratis", "io.helidon", "io.netty"}) {
+            for (String library :
+                    new String[] {
+                        "org.apache.ratis", "io.helidon", "io.netty", "software.amazon"
+                    }) {
                 context.getLogger(library).setLevel(Level.WARN);
             }
             context.getLogger("org.apache.ratis.grpc").setLevel(Level.ERROR);

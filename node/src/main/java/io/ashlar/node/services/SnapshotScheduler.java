@@ -147,7 +147,7 @@ public final class SnapshotScheduler implements AutoCloseable {
     private static boolean canTake(ControlState state, VolumeRecord volume, String name) {
         return volume.layers().snapshotNamed(name).isEmpty()
                 && volume.layers().snapshots().size() < Limits.SNAPSHOTS_PER_VOLUME_MAX
-                && !state.imports().running().containsKey(volume.id());
+                && !state.isIncomplete(volume.id());
     }
 
     /** Uses the next minute's name if a clock that was ahead has already used this one. */

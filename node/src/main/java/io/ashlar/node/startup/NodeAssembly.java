@@ -33,6 +33,7 @@ import io.ashlar.metadata.state.Pool;
 import io.ashlar.node.OperatorException;
 import io.ashlar.node.api.AdminApi;
 import io.ashlar.node.api.ApiSecurity;
+import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.HttpPeers;
 import io.ashlar.node.api.http.ApiServer;
 import io.ashlar.node.api.local.Growth;
@@ -40,6 +41,12 @@ import io.ashlar.node.api.local.ImportWriter;
 import io.ashlar.node.api.local.LocalDevice;
 import io.ashlar.node.api.local.LocalKeys;
 import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.api.snapshots.SnapshotContents;
+import io.ashlar.node.api.snapshots.TransferThrottle;
+import io.ashlar.node.backup.BackupScheduler;
+import io.ashlar.node.backup.BackupWorkers;
+import io.ashlar.node.backup.BaseImages;
+import io.ashlar.node.backup.Repositories;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.configuration.UcxSettings;
@@ -245,6 +252,11 @@ public final class NodeAssembly implements AutoCloseable {
                                 () -> devices.pendingBytes() > MemoryShares.BUDGET_BYTES,
                                 security.map(part -> part.transport(metadata)),
                                 ucx));
+        Repositories repositories = new Repositories(keys::keys);
+        BaseImages images =
+                opened("base images", new BaseImages(self.node(), metadata::state, repositories));
+        opened("base images' state", metadata.watch(controlShard, images::onState)::run);
+        health.add(images::conditions);
         ReplicationNode groups =
                 new ReplicationNode(
                         clock,
@@ -254,6 +266,7 @@ public final class NodeAssembly implements AutoCloseable {
                         transport,
                         metadata,
                         new VolumeCiphers(keys::keys),
+                        images,
                         devices.working(),
                         List.copyOf(loops.all()),
                         livenessShard,
@@ -379,6 +392,7 @@ public final class NodeAssembly implements AutoCloseable {
                 new SnapshotScheduler(metadata, volumes.snapshots(), System::currentTimeMillis)
                         .start());
 
+        startBackups(self, metadata, repositories, groups, volumes, controlShard);
         DeviceBalancer balancer =
                 opened(
                         "device balancer",
@@ -448,6 +462,32 @@ public final class NodeAssembly implements AutoCloseable {
                         .nvme()
                         .map(n -> ", NVMe on " + String.join(" and ", texts(n.queues())))
                         .orElse(""));
+    }
+
+    private void startBackups(
+            ProcessId self,
+            MetadataClient metadata,
+            Repositories repositories,
+            ReplicationNode groups,
+            VolumeNode volumes,
+            Shard shard) {
+        var contents =
+                new SnapshotContents(
+                        new ControlAccess(metadata),
+                        groups,
+                        new TransferThrottle(groups::areHostsWaiting));
+        BackupWorkers workers =
+                opened("backup workers", new BackupWorkers(self, metadata, repositories, contents));
+        opened("backup assignments", metadata.watch(shard, workers::onState)::run);
+        opened(
+                "backup scheduler",
+                new BackupScheduler(
+                                metadata,
+                                volumes.snapshots(),
+                                groups::isReachable,
+                                clock::nanos,
+                                System::currentTimeMillis)
+                        .start());
     }
 
     private static StallDetector stallDetector(

@@ -30,11 +30,12 @@ tags:
   - {name: jobs, description: Jobs and scrubs}
   - {name: volumes, description: Volumes}
   - {name: snapshots, description: Snapshots and clones}
+  - {name: backups, description: Backups of volumes}
   - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
   - {name: access, description: Tokens and joining}
   - {name: projects, description: Projects and quotas}
-  - {name: recovery, description: Backups and recovery}
+  - {name: recovery, description: Backups of the control state and recovery}
 
 paths:
   /v1/openapi.json:
@@ -1027,6 +1028,188 @@ paths:
       x-ashlar-verbs: [snapshot schedule delete]
       responses:
         '204': {description: Deleted}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories:
+    get:
+      operationId: listBackupRepositories
+      tags: [backups]
+      summary: Backup repositories.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup repository list]
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: Repositories, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BackupRepository'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setBackupRepository
+      tags: [backups]
+      summary: Add a repository, or change its address or credentials.
+      description: >-
+        The repository is created if its location has none; otherwise the key must match. Its
+        secrets are encrypted with the cluster key, and never returned.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [backup repository add]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetBackupRepository'}}}}
+      responses:
+        '200': {description: The repository, content: {application/json: {schema: {$ref: '#/components/schemas/BackupRepository'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: removeBackupRepository
+      tags: [backups]
+      summary: Remove a repository that is not in use; its backups are kept.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [backup repository remove]
+      responses:
+        '204': {description: Deleted}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/backups:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    get:
+      operationId: listVolumeBackups
+      tags: [backups]
+      summary: The retained backups in a repository, oldest first.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup list]
+      responses:
+        '200': {description: Backups, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VolumeBackup'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/check:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    get:
+      operationId: checkBackupRepository
+      tags: [backups]
+      summary: Let every node open a repository, and write and delete an object.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup repository add, backup repository check]
+      responses:
+        '200': {description: One result per node, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/RepositoryCheck'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/local/backup-repositories/{repository}/check:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    get:
+      operationId: checkLocalBackupRepository
+      tags: [backups]
+      summary: The check of a repository by this node. For use by other nodes.
+      x-ashlar-role: operator
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/RepositoryCheck'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-policies:
+    get:
+      operationId: listBackupPolicies
+      tags: [backups]
+      summary: Backup policies and their progress.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup status, backup policy set]
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: Policies, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BackupPolicy'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-policies/{policy}:
+    parameters: [{name: policy, in: path, required: true, description: Name of the policy, schema: {type: string}}]
+    get:
+      operationId: showBackupPolicy
+      tags: [backups]
+      summary: One policy and its progress.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup status, backup run, backup verify, backup policy set]
+      responses:
+        '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    put:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: setBackupPolicy
+      tags: [backups]
+      summary: Create or change a policy.
+      description: >-
+        A new policy, or one with another repository, begins a series with a full backup at once.
+        Retention applies after each successful backup.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup policy set]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetBackupPolicy'}}}}
+      responses:
+        '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: deleteBackupPolicy
+      tags: [backups]
+      summary: Delete a policy; its backups are kept.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup policy delete]
+      responses:
+        '204': {description: Deleted}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-policies/{policy}/run:
+    parameters: [{name: policy, in: path, required: true, description: Name of the policy, schema: {type: string}}]
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: runBackup
+      tags: [backups]
+      summary: Request a backup.
+      description: >-
+        It is complete when `isRequested` is false, and `task` is absent or a verification. A failed
+        task is retried at once.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup run]
+      responses:
+        '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-policies/{policy}/verify:
+    parameters: [{name: policy, in: path, required: true, description: Name of the policy, schema: {type: string}}]
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: verifyBackups
+      tags: [backups]
+      summary: Request a verification of all of a policy's backups.
+      description: >-
+        It is complete when `isVerifying` is false; `damaged` then has the result.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup verify]
+      responses:
+        '200': {description: The policy, content: {application/json: {schema: {$ref: '#/components/schemas/BackupPolicy'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/restores:
+    get:
+      operationId: listRestores
+      tags: [backups]
+      summary: The volumes that are being filled from a backup or an NBD export.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup status]
+      parameters: [{$ref: '#/components/parameters/Limit'}, {$ref: '#/components/parameters/After'}]
+      responses:
+        '200': {description: Volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Fill'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: restoreBackup
+      tags: [backups]
+      summary: Create volumes from a backup.
+      description: >-
+        They can be used at once, and a job of kind FLATTEN fills each. Until it ends, snapshots,
+        clones, shrinking, formatting and pool moves are refused.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup restore]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RestoreBackup'}}}}
+      responses:
+        '201': {description: The new volumes, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Fill'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/live-imports:
+    post:
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      operationId: importLive
+      tags: [backups]
+      summary: Create a volume from a read-only NBD export, like a restore.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [volume live-import]
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LiveImport'}}}}
+      responses:
+        '201': {description: The new volume, content: {application/json: {schema: {$ref: '#/components/schemas/Fill'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/volumes/{volume}/snapshots/{snapshot}:
     parameters: [{$ref: '#/components/parameters/Volume'}, {$ref: '#/components/parameters/Snapshot'}]
@@ -2362,6 +2545,7 @@ components:
         nodes: {type: array, items: {type: integer}, description: Responding nodes that have the key}
         volumes: {type: integer, description: Volumes whose keys it encrypts}
         hosts: {type: integer, description: Hosts whose secrets it encrypts}
+        repositories: {type: [integer, 'null'], description: Backup repositories whose secrets it encrypts}
     Token:
       type: object
       required: [name, role, created]
@@ -2892,6 +3076,126 @@ components:
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 0 if absent}
         keep: {type: [integer, 'null']}
+    BackupRepository:
+      type: object
+      required: [name, url]
+      properties:
+        name: {type: string}
+        url: {type: string}
+        endpoint: {type: [string, 'null']}
+        region: {type: [string, 'null']}
+        accessKeyId: {type: [string, 'null']}
+    SetBackupRepository:
+      type: object
+      additionalProperties: false
+      properties:
+        url: {type: [string, 'null'], description: 's3://BUCKET/PREFIX, or the absolute path of a directory that every node has mounted'}
+        endpoint: {type: [string, 'null'], description: 'URL of the S3 server; AWS if absent'}
+        region: {type: [string, 'null'], description: 'us-east-1 if absent'}
+        accessKeyId: {type: [string, 'null']}
+        secretAccessKey: {type: [string, 'null']}
+        keySecret: {type: [string, 'null'], description: 'The contents of the key file'}
+        caCertificates: {type: [string, 'null'], description: 'The CA of the S3 server, in PEM format; the public CAs if absent'}
+    RepositoryCheck:
+      type: object
+      required: [node]
+      properties:
+        node: {type: integer}
+        problem: {type: [string, 'null'], description: 'Absent if the node can read and write the repository'}
+    VolumeBackup:
+      type: object
+      required: [id, policy, time, volumes]
+      properties:
+        id: {type: string}
+        policy: {type: string}
+        time: {type: string, format: date-time, description: 'When its snapshots were taken'}
+        volumes: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Sizes in bytes, by name'}
+        isDamaged: {type: [boolean, 'null'], description: 'Absent unless one of this cluster''s policies writes its series'}
+    SetBackupPolicy:
+      type: object
+      additionalProperties: false
+      properties:
+        repository: {type: [string, 'null'], description: 'Required for a new policy. Any field that is absent stays as it is'}
+        volumes: {type: [array, 'null'], items: {type: string}, description: '1 to 256; required for a new policy'}
+        everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days; 0 for backups on request only. One day by default'}
+        atSeconds: {type: [integer, 'null'], format: int64, description: 'Offset from the start of each period; periods are counted from midnight UTC'}
+        keepLast: {type: [integer, 'null'], description: 'At least 1; 3 by default'}
+        keepDaily: {type: [integer, 'null'], description: '7 by default'}
+        keepWeekly: {type: [integer, 'null'], description: '4 by default'}
+        keepMonthly: {type: [integer, 'null'], description: '6 by default'}
+        bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'Limits uploads and verification; 0, the default, for no limit'}
+        verifySeconds: {type: [integer, 'null'], format: int64, description: 'The time between verifications; 0 for none. 30 days by default'}
+    BackupPolicy:
+      type: object
+      required: [name, repository, volumes, everySeconds, atSeconds, keepLast, keepDaily, keepWeekly, keepMonthly, bytesPerSecond, verifySeconds, series, isRequested, isVerifying, damaged, repositoryBytes]
+      properties:
+        name: {type: string}
+        repository: {type: string}
+        volumes: {type: array, items: {type: string}}
+        everySeconds: {type: integer, format: int64}
+        atSeconds: {type: integer, format: int64}
+        keepLast: {type: integer}
+        keepDaily: {type: integer}
+        keepWeekly: {type: integer}
+        keepMonthly: {type: integer}
+        bytesPerSecond: {type: integer, format: int64}
+        verifySeconds: {type: integer, format: int64}
+        series: {type: string, description: 'Its directory under series/ in the repository'}
+        isRequested: {type: boolean, description: 'Whether a backup waits to start'}
+        isVerifying: {type: boolean, description: 'Whether a verification is requested or incomplete'}
+        task: {anyOf: [{$ref: '#/components/schemas/BackupTask'}, {type: 'null'}]}
+        last: {anyOf: [{$ref: '#/components/schemas/LastBackup'}, {type: 'null'}]}
+        next: {type: [string, 'null'], format: date-time, description: 'When the next backup is due'}
+        verified: {type: [string, 'null'], format: date-time, description: 'When the last verification ended'}
+        error: {type: [string, 'null'], description: 'Why the last attempt failed; it is retried'}
+        damaged: {type: array, items: {type: string}, description: 'Ids of the retained backups that are known to be damaged'}
+        repositoryBytes: {type: integer, format: int64, description: 'What its backups occupy'}
+    BackupTask:
+      type: object
+      required: [kind, node, doneBytes, totalBytes, isFailed]
+      properties:
+        kind: {type: string, enum: [BACKUP, PRUNE, VERIFY]}
+        node: {type: integer}
+        doneBytes: {type: integer, format: int64}
+        totalBytes: {type: integer, format: int64}
+        isFailed: {type: boolean, description: 'Whether it waits for a retry'}
+    LastBackup:
+      type: object
+      required: [id, time, readBytes, storedBytes]
+      properties:
+        id: {type: string}
+        time: {type: string, format: date-time, description: 'When its snapshots were taken'}
+        readBytes: {type: integer, format: int64, description: 'Read from the snapshots'}
+        storedBytes: {type: integer, format: int64, description: 'Added to the repository'}
+    RestoreBackup:
+      type: object
+      additionalProperties: false
+      properties:
+        repository: {type: [string, 'null']}
+        backup: {type: [string, 'null'], description: 'Its id, or a policy for that policy''s newest backup'}
+        volumes: {type: [array, 'null'], items: {type: string}, description: 'All if absent'}
+        name: {type: [string, 'null'], description: 'The new name of a single volume'}
+        suffix: {type: [string, 'null'], description: 'Appended to each volume''s name'}
+        pool: {type: [string, 'null'], description: 'The pool named default if absent'}
+        encrypted: {type: [boolean, 'null'], description: 'As the original if absent'}
+    LiveImport:
+      type: object
+      additionalProperties: false
+      properties:
+        name: {type: [string, 'null']}
+        source: {type: [string, 'null'], description: 'nbd://HOST[:PORT][/EXPORT]'}
+        pool: {type: [string, 'null'], description: 'The pool named default if absent'}
+        logicalBlockBytes: {type: [integer, 'null'], description: '512 or 4096; 512 if absent'}
+        encrypted: {type: [boolean, 'null']}
+    Fill:
+      type: object
+      required: [volume, bytes, source, percent]
+      properties:
+        volume: {type: string}
+        bytes: {type: integer, format: int64}
+        source: {type: string}
+        job: {type: [integer, 'null'], format: int64}
+        percent: {type: integer}
     ChangeSnapshot:
       type: object
       additionalProperties: false

@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.BackupSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.HostSchemas;
@@ -52,6 +53,7 @@ class ContractTest {
     private static final List<Class<?>> SCHEMA_RECORDS =
             List.of(
                     AccessSchemas.class,
+                    BackupSchemas.class,
                     ClusterSchemas.class,
                     HealthSchemas.class,
                     HostSchemas.class,

@@ -13,8 +13,13 @@ import io.ashlar.common.LogMarkers;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Secret;
 import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.Sealed;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.planning.Links;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
@@ -26,6 +31,7 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.ScrubMark;
 import io.ashlar.node.Fixtures;
+import io.ashlar.node.health.BackupChecks;
 import io.ashlar.node.health.HealthCode;
 import io.ashlar.node.health.LocalChecks;
 import io.ashlar.node.health.LoggedEvents;
@@ -46,8 +52,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -231,6 +239,21 @@ class HealthCodesTest extends ApiFixture {
                             () -> LOCAL.openFiles(false, 1024));
             case SCHEDULE_LATE -> delaySchedule();
             case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
+            case VOLUME_BACKUP_FAILED ->
+                    backUp(0, status -> status.error = "the server is full; free some space");
+            case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
+            case VOLUME_BACKUP_DAMAGED ->
+                    backUp(0, status -> status.damagedRuns = new TreeSet<>(List.of(1L)));
+            case RESTORE_STALLED ->
+                    local(
+                            "volume/db",
+                            () ->
+                                    List.of(
+                                            BackupChecks.stalled(
+                                                    new NodeId(1),
+                                                    "db",
+                                                    "it is unreachable; check the network")),
+                            List::of);
             case SNAPSHOT_LIMIT -> reachSnapshotLimit();
             case JOB_FAILED -> failJob();
             case JOB_WAITING -> {
@@ -359,6 +382,42 @@ class HealthCodesTest extends ApiFixture {
         metadata.apply(new Command.NoteSchedule("often", done - 180_000));
         return new Problem(
                 "schedule/often", () -> metadata.apply(new Command.NoteSchedule("often", done)));
+    }
+
+    /** An hourly policy of that age. A successful backup resolves its problem. */
+    private Problem backUp(long ageMillis, Consumer<BackupStatus.Draft> problem) {
+        change("POST", "/v1/volumes", "{'name': 'db', 'size': '1MiB'}");
+        Sealed secrets = KEYS.keys().seal("", new byte[1]);
+        metadata.apply(
+                new Command.SetBackupRepository(
+                        new BackupRepository("nas", "/nas", "", "", "", "", secrets),
+                        Optional.empty()));
+        var settings =
+                new BackupPolicy.Settings("nas", 3600, 0, new BackupPolicy.Keep(1, 0, 0, 0), 0, 0);
+        long now = System.currentTimeMillis();
+        metadata.apply(
+                new Command.SetBackupPolicy(
+                        "hourly",
+                        new TreeSet<>(List.of(VOLUME)),
+                        settings,
+                        new UUID(1, 1),
+                        now - ageMillis));
+        BackupStatus begun = metadata.state().backups().policies().get("hourly").status();
+        Consumer<Consumer<BackupStatus.Draft>> set =
+                change ->
+                        metadata.apply(
+                                new Command.SetBackupStatus(
+                                        "hourly",
+                                        metadata.state()
+                                                .backups()
+                                                .policies()
+                                                .get("hourly")
+                                                .revision(),
+                                        begun.with(change)));
+        set.accept(problem);
+        var run = new BackupRun(1, now, new TreeMap<>(), "", 0, 0);
+        return new Problem(
+                "policy/hourly", () -> set.accept(status -> status.last = Optional.of(run)));
     }
 
     private Problem importScheduledVolume() {

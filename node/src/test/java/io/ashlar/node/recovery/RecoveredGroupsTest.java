@@ -25,6 +25,7 @@ import io.ashlar.metadata.state.Survey;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.Fixtures;
+import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.replication.ReplicationSettings;
@@ -113,6 +114,7 @@ final class RecoveredGroupsTest {
                                 transport,
                                 metadata,
                                 new VolumeCiphers(() -> ClusterKeys.NONE),
+                                ExternalImages.NONE,
                                 List.of(device),
                                 List.copyOf(shards.all()),
                                 shards.get(0),

@@ -21,6 +21,7 @@ import io.ashlar.metadata.planning.Planner;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.FakeMetadata;
 import io.ashlar.node.Fixtures;
+import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PeerTransport.Lane;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
@@ -206,6 +207,7 @@ final class SeveralLoopsTest {
                             transport,
                             metadata,
                             new VolumeCiphers(() -> ClusterKeys.NONE),
+                            ExternalImages.NONE,
                             List.of(device),
                             List.copyOf(loops.all()),
                             others.get(0),

@@ -657,6 +657,30 @@ public final class Mutants {
                                     "a clone is cut off while a write that it relies on can be lost",
                                     Scenario.STRANDED_GRAFTS,
                                     800)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.BASE_OR_BUSY,
+                                    "an unreachable base reads as zeros",
+                                    Scenario.RESTORES,
+                                    50)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.TRIM_HIDES_BASE,
+                                    "a discarded block shows the base again",
+                                    Scenario.RESTORES,
+                                    100)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.FILL_SPARES_OWN,
+                                    "a fill overwrites a host's write",
+                                    Scenario.RESTORES,
+                                    50)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.FILL_COMMITTED,
+                                    "a base is dropped while a write that replaces its data can be lost",
+                                    Scenario.STRANDED_RESTORES,
+                                    1500)
                             .in(Program.GROUPS));
 
     private static final List<Mutant> SESSIONS =

@@ -12,6 +12,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Pool;
@@ -96,6 +97,9 @@ public final class CloneWorkload {
         /** Whether only its snapshots are left, after a deferred deletion. */
         boolean isDeleted;
 
+        /** Whether all regions were queued for a check after its fill. */
+        boolean isChecked;
+
         Volume(VolumeId id, long[] values) {
             this.id = id;
             this.values = values;
@@ -115,6 +119,7 @@ public final class CloneWorkload {
     private final Ground ground;
     private final String pool;
     private final int chunkBytes;
+    private final boolean restores;
     private final List<Volume> volumes = new ArrayList<>();
 
     /** Above all values that hosts write, so that the two cannot be confused. */
@@ -123,12 +128,14 @@ public final class CloneWorkload {
     private int names;
     private boolean working = true;
 
-    public CloneWorkload(SimWorld world, Ground ground, String pool, int chunkBytes) {
+    public CloneWorkload(
+            SimWorld world, Ground ground, String pool, int chunkBytes, boolean restores) {
         this.world = world;
         this.random = world.random().split();
         this.ground = ground;
         this.pool = pool;
         this.chunkBytes = chunkBytes;
+        this.restores = restores;
     }
 
     public void start() {
@@ -165,6 +172,10 @@ public final class CloneWorkload {
     private void choose(Volume volume) {
         if (volume.isDeleted) {
             chooseForDeleted(volume);
+            return;
+        }
+        if (restores && random.chance(0.5)) {
+            chooseForRestores(volume);
             return;
         }
         int choice = random.nextInt(132);
@@ -213,6 +224,25 @@ public final class CloneWorkload {
         purgeDeleted();
     }
 
+    /**
+     * Keeps replacing filled volumes by new ones with a base, and checks each before its deletion.
+     */
+    private void chooseForRestores(Volume volume) {
+        if (volumes.size() < VOLUMES_MAX) {
+            createWithBase();
+        } else if (ground.newest().backups().bases().containsKey(volume.id)) {
+            discard(volume, random.nextInt(volume.values.length));
+            if (!volume.isBusy) {
+                see(volume, somewhere(volume));
+            }
+        } else if (!volume.isChecked) {
+            volume.isChecked = true;
+            volume.toSee.addAll(places(volume));
+        } else if (!deleteSnapshot(volume)) {
+            delete(volume);
+        }
+    }
+
     private void chooseForDeleted(Volume volume) {
         switch (random.nextInt(4)) {
             case 0 -> see(volume, somewhere(volume));
@@ -236,13 +266,46 @@ public final class CloneWorkload {
         if (owner == null) {
             return;
         }
+        if (ground.submit(creation(owner, 1)) instanceof Outcome.Applied applied) {
+            volumes.add(new Volume(new VolumeId(applied.value()), new long[REGIONS]));
+        }
+    }
+
+    private Command creation(ProcessId owner, int chunks) {
         var plain =
                 new Command.CreateVolume(
-                        name(), pool, chunkBytes, chunkBytes, 512, base(), owner, -1);
-        Command create =
-                names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
-        if (ground.submit(create) instanceof Outcome.Applied applied) {
-            volumes.add(new Volume(new VolumeId(applied.value()), new long[REGIONS]));
+                        name(),
+                        pool,
+                        (long) chunks * chunkBytes,
+                        chunkBytes,
+                        512,
+                        base(),
+                        owner,
+                        -1);
+        return names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
+    }
+
+    /**
+     * Writes at once. If that covers the base's only data, the fill relies on a write that may be
+     * lost.
+     */
+    private void createWithBase() {
+        ProcessId owner = someProcess();
+        if (owner == null) {
+            return;
+        }
+        int chunks = 1 + random.nextInt(CHUNKS_MAX);
+        long[] values = new long[chunks * REGIONS];
+        int written = random.nextInt(values.length);
+        int regions = random.chance(0.5) ? 1 << written : random.nextInt(1 << values.length);
+        ExternalBase base = SimImages.base(regions, (long) chunks * chunkBytes);
+        Arrays.setAll(values, index -> SimImages.value(base, index));
+        var stamp = new JobStamp(owner.node(), 0, true);
+        if (ground.submit(new Command.CreateWithBase(creation(owner, chunks), base, stamp))
+                instanceof Outcome.Applied applied) {
+            world.trace("volume %s gets %s", applied.value(), base);
+            volumes.add(new Volume(new VolumeId(applied.value()), values));
+            write(volumes.getLast(), written);
         }
     }
 
@@ -758,11 +821,12 @@ public final class CloneWorkload {
         volumes.forEach(volume -> volume.toSee.addAll(places(volume)));
     }
 
-    /** Whether all checks are done and no request is in flight. */
+    /** Whether all checks and fills are done, and no request is in flight. */
     public boolean isAtRest() {
-        return volumes.stream()
-                .allMatch(
-                        volume -> !volume.isBusy && volume.toSee.isEmpty() && volume.doubtful < 0);
+        return ground.newest().backups().bases().isEmpty()
+                && volumes.stream()
+                        .allMatch(volume ->
+                                !volume.isBusy && volume.toSee.isEmpty() && volume.doubtful < 0);
     }
 
     /** Deletes everything, clones before their parents. */

@@ -146,6 +146,7 @@ final class JobFlaws {
                 state.imports(),
                 state.access(),
                 state.mappingBook(),
-                state.projects());
+                state.projects(),
+                state.backups());
     }
 }

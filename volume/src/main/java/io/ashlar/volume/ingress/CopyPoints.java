@@ -132,7 +132,7 @@ final class CopyPoints {
             case Outcome.Rejected(_, var reason, _) ->
                     new IoResult.Failed(
                             switch (reason) {
-                                case INVALID -> IoError.TOO_MANY_COPY_POINTS;
+                                case INVALID, IN_USE -> IoError.TOO_MANY_COPY_POINTS;
                                 case NOT_FOUND -> IoError.NO_SUCH_VOLUME;
                                 default -> IoError.FENCED;
                             });

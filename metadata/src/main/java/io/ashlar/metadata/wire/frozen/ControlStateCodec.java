@@ -11,6 +11,7 @@ import io.ashlar.common.reservation.ReservationCodec;
 import io.ashlar.common.reservation.ReservationTable;
 import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
+import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostGroup;
@@ -253,7 +254,8 @@ public final class ControlStateCodec {
                 imports,
                 version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY,
                 MappingBook.EMPTY,
-                Projects.EMPTY);
+                Projects.EMPTY,
+                BackupBook.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

@@ -14,6 +14,7 @@ import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.common.crypt.StreamKey;
 import io.ashlar.common.crypt.VolumeKey;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.metadata.state.NodeRecord;
@@ -79,6 +80,10 @@ public final class KeyHandlers {
         state.volumes()
                 .values()
                 .forEach(volume -> volume.key().ifPresent(key -> ids.add(key.key().toString())));
+        state.backups()
+                .repositories()
+                .values()
+                .forEach(each -> ids.add(each.secrets().key().toString()));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
         List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
@@ -104,6 +109,10 @@ public final class KeyHandlers {
                         state.hosts().values().stream()
                                 .flatMap(host -> host.clusterKeys().stream())
                                 .filter(key -> key.toString().equals(id))
+                                .count(),
+                (int)
+                        state.backups().repositories().values().stream()
+                                .filter(each -> each.secrets().key().toString().equals(id))
                                 .count());
     }
 
@@ -248,7 +257,8 @@ public final class KeyHandlers {
             int before = volumes + hosts;
             volumes += rotateVolumes(control.current(), own.keys(), newest);
             hosts += rotateHosts(control.current(), own.keys(), newest);
-            if (volumes + hosts == before) {
+            int resealed = rotateRepositories(control.current(), own.keys(), newest);
+            if (volumes + hosts == before && resealed == 0) {
                 break;
             }
         }
@@ -270,6 +280,28 @@ public final class KeyHandlers {
             }
         }
         return changed;
+    }
+
+    /** Returns how many repositories had another key. */
+    private int rotateRepositories(ControlState state, ClusterKeys keys, KeyId newest) {
+        int found = 0;
+        for (BackupRepository repository : state.backups().repositories().values()) {
+            Sealed old = repository.secrets();
+            if (!old.key().equals(newest)) {
+                String purpose = BackupRepository.purpose(repository.name());
+                byte[] secrets =
+                        keys.open(purpose, old)
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the secrets of repository " + repository.name(),
+                                                Optional.of(old.key())));
+                submit(
+                        new Command.SetBackupRepository(
+                                repository.with(keys.seal(purpose, secrets)), Optional.of(old)));
+                found++;
+            }
+        }
+        return found;
     }
 
     private int rotateHosts(ControlState state, ClusterKeys keys, KeyId newest) {

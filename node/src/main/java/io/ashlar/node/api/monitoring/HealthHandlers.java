@@ -12,6 +12,7 @@ import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.node.api.cluster.ClusterHandlers;
 import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.health.BackupMetrics;
 import io.ashlar.node.health.ClusterMetrics;
 import io.ashlar.node.health.HealthChecks;
 import io.ashlar.node.health.HealthCode;
@@ -64,7 +65,9 @@ public final class HealthHandlers {
         ControlState state = control.newest();
         String text =
                 (ProjectContext.project().isEmpty()
-                                ? local.metrics() + ClusterMetrics.of(cluster.survey(state))
+                                ? local.metrics()
+                                        + ClusterMetrics.of(cluster.survey(state))
+                                        + BackupMetrics.of(state.backups())
                                 : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
                         + ProjectMetrics.of(ProjectHandlers.visible(control.unfiltered()));
         return new ApiResponse(

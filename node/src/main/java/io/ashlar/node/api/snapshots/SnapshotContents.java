@@ -3,9 +3,11 @@ package io.ashlar.node.api.snapshots;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.Crc32c;
+import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.SnapshotRecord;
@@ -331,7 +333,54 @@ public final class SnapshotContents {
         return new Page(chunks.headMap(end), Math.min(end * chunkBytes, found.bytes()));
     }
 
+    /** One page of a snapshot's allocated extents, or of its differences from an older one. */
+    public SnapshotSchemas.Extents extents(
+            VolumeId volume, SnapshotRecord snapshot, @Nullable SnapshotRecord base, long offset) {
+        ControlState state = control.newest();
+        return extents(
+                state,
+                found(state, volume, snapshot),
+                base == null ? null : found(state, volume, base),
+                offset,
+                EXTENTS_MAX);
+    }
+
+    private static Found found(ControlState state, VolumeId id, SnapshotRecord snapshot) {
+        VolumeRecord volume = state.volumes().get(id);
+        if (volume == null) {
+            throw ApiException.notFound(
+                    "the volume of snapshot " + snapshot.name() + " was deleted", "try again");
+        }
+        return new Found(volume, snapshot.layer(), snapshot.bytes());
+    }
+
     // ---- data
+
+    /**
+     * Reads up to {@link #PIECE_BYTES_MAX}, yielding to host I/O, and verifies the stored
+     * checksums.
+     */
+    public byte[] read(VolumeId volume, SnapshotRecord snapshot, long offset, int length) {
+        ControlState state = control.newest();
+        ApiResponse piece =
+                throttle.run(() -> read(state, found(state, volume, snapshot), offset, length));
+        if (piece.body().length == 0) {
+            return new byte[length];
+        }
+        if (!hex(Payload.of(piece.body()).crc32c(0, length))
+                .equals(piece.headers().get(CHECKSUM_HEADER))) {
+            throw new ApiException(
+                    500,
+                    "corrupt",
+                    "data of snapshot " + snapshot.name() + " does not match its checksum",
+                    "check this node's memory and network");
+        }
+        return piece.body();
+    }
+
+    private static String hex(int checksum) {
+        return String.format(Locale.ROOT, "%08x", checksum);
+    }
 
     /** A piece of a snapshot's data; 204 if it is all zeros. */
     ApiResponse data(String volume, String name, ApiRequest request) {
@@ -379,11 +428,7 @@ public final class SnapshotContents {
         }
         return isZero
                 ? ApiResponse.empty()
-                : new ApiResponse(
-                        200,
-                        BINARY,
-                        piece,
-                        Map.of(CHECKSUM_HEADER, String.format(Locale.ROOT, "%08x", checksum)));
+                : new ApiResponse(200, BINARY, piece, Map.of(CHECKSUM_HEADER, hex(checksum)));
     }
 
     // ---- placement group requests

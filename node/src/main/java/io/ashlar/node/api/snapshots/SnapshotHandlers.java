@@ -152,7 +152,8 @@ public final class SnapshotHandlers {
      * Stable and unique, because volume ids and layers are never reused. An imported snapshot keeps
      * its original id.
      */
-    static UUID snapshotId(ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
+    public static UUID snapshotId(
+            ControlState state, VolumeRecord volume, SnapshotRecord snapshot) {
         Optional<UUID> origin = state.imports().origin(volume.id(), snapshot.layer());
         if (origin.isPresent()) {
             return origin.get();

@@ -215,6 +215,12 @@ public final class VolumeHandlers {
     }
 
     public VolumeSchemas.Volume create(VolumeSchemas.CreateVolume request) {
+        control.submit(creation(request));
+        return show(name(request));
+    }
+
+    /** The command that creates the requested volume. */
+    public Command creation(VolumeSchemas.CreateVolume request) {
         String name = name(request);
         long bytes = bytes(request.size(), request.bytes());
         int chunkBytes = chunkBytes(request);
@@ -241,14 +247,12 @@ public final class VolumeHandlers {
                 Boolean.TRUE.equals(request.encrypted())
                         ? new Command.CreateEncryptedVolume(plain, VolumeKey.create(keys.shared()))
                         : plain;
-        control.submit(
-                Labels.ofNew(request.labels())
-                        .applyTo(
-                                lun.assign(
-                                        isReplicated
-                                                ? new Command.CreateReplicatedVolume(create)
-                                                : create)));
-        return show(name);
+        return Labels.ofNew(request.labels())
+                .applyTo(
+                        lun.assign(
+                                isReplicated
+                                        ? new Command.CreateReplicatedVolume(create)
+                                        : create));
     }
 
     static boolean isReplicated(@Nullable String durability) {

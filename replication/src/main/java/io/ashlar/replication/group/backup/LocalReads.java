@@ -141,7 +141,8 @@ public final class LocalReads {
         }
         attempts.addLast(attempt);
         List<LayerSpan> beneath = beneath(read);
-        LayerMaps.Route route = replica.layerMaps().route(range, beneath);
+        boolean hasBase = group.view().backups().bases().containsKey(read.volume());
+        LayerMaps.Route route = hasBase ? null : replica.layerMaps().route(range, beneath);
         BlockRange source = route == null ? range : route.source();
         replica.read(
                 source,
@@ -157,7 +158,7 @@ public final class LocalReads {
                                             && !isUndecided(range));
                     Blocks blocks = null;
                     if (holds && route == null) {
-                        blocks = completeBlocks(read, beneath, result);
+                        blocks = completeBlocks(read, beneath, hasBase, result);
                     } else if (holds && route != null && route.isCurrent()) {
                         blocks = route.blocks(result);
                     }
@@ -238,14 +239,17 @@ public final class LocalReads {
                 : null;
     }
 
-    /** Returns null if a block is corrupt or must be read from an older layer. */
+    /** Returns null if a block is corrupt or must be read from an older layer or a base. */
     private @Nullable Blocks completeBlocks(
-            PgRequest.Read read, List<LayerSpan> beneath, ReadResult result) {
+            PgRequest.Read read, List<LayerSpan> beneath, boolean hasBase, ReadResult result) {
         if (!(result instanceof ReadResult.Ok(Blocks blocks))) {
             return null;
         }
         if (!blocks.hasAbsent()) {
             return blocks;
+        }
+        if (hasBase) {
+            return null;
         }
         if (beneath.isEmpty()) {
             return blocks.over(Blocks.zeros(blocks.count()));

@@ -6,10 +6,12 @@ import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,13 +27,19 @@ public final class LayeredReader {
     private final GroupContext group;
     private final Replica replica;
     private final BlockRepair repair;
+    private final BaseBlocks bases;
 
     public LayeredReader(
-            PrimaryTerm primary, GroupContext group, Replica replica, BlockRepair repair) {
+            PrimaryTerm primary,
+            GroupContext group,
+            Replica replica,
+            BlockRepair repair,
+            BaseBlocks bases) {
         this.primary = primary;
         this.group = group;
         this.replica = replica;
         this.repair = repair;
+        this.bases = bases;
     }
 
     /** Whether the chunk belongs to a frozen layer. */
@@ -47,16 +55,21 @@ public final class LayeredReader {
     }
 
     /**
-     * Reads a range through all layers, once no write to it is in flight. Passes null if no member
-     * has it intact.
+     * Reads a range through all layers, once no write to it is in flight.
+     *
+     * @param done receives null if no member has it intact
+     * @param unavailable runs instead if the volume's base does not answer
      */
-    public void read(BlockRange range, Consumer<@Nullable Blocks> done) {
+    public void read(BlockRange range, Consumer<@Nullable Blocks> done, Runnable unavailable) {
         List<LayerSpan> beneath = beneath(range.chunk());
+        ExternalBase base = bases.of(range.chunk().volume());
         repair.readLocal(
                 range,
                 own -> {
                     if (own == null) {
                         done.accept(null);
+                    } else if (base != null) {
+                        complete(beneath, base, range, own, done, unavailable);
                     } else {
                         complete(beneath, range, own, done);
                     }
@@ -80,6 +93,55 @@ public final class LayeredReader {
         } else {
             readLayers(
                     beneath, range, below -> done.accept(below == null ? null : own.over(below)));
+        }
+    }
+
+    /**
+     * Like the method above, for a volume that had this base before {@code own} was read. It has
+     * older layers only after a recovery.
+     */
+    public void complete(
+            List<LayerSpan> beneath,
+            ExternalBase base,
+            BlockRange range,
+            Blocks own,
+            Consumer<@Nullable Blocks> done,
+            Runnable unavailable) {
+        VolumeRecord volume = group.view().volumes().get(range.chunk().volume());
+        if (!own.hasAbsent()) {
+            done.accept(own);
+        } else if (beneath.isEmpty() || volume == null) {
+            bases.complete(base, range, own, done, unavailable);
+        } else {
+            bases.own(
+                    volume,
+                    range.chunk().index(),
+                    range.chunk().layer() - 1,
+                    frozen ->
+                            readLayers(
+                                    beneath,
+                                    range,
+                                    below -> {
+                                        if (below == null) {
+                                            done.accept(null);
+                                            return;
+                                        }
+                                        int[] checksums = below.checksums().clone();
+                                        Arrays.setAll(
+                                                checksums,
+                                                i ->
+                                                        frozen.get(range.first() + i)
+                                                                        || !below.isZero(i)
+                                                                ? checksums[i]
+                                                                : Blocks.ABSENT);
+                                        complete(
+                                                List.of(),
+                                                base,
+                                                range,
+                                                own.over(new Blocks(below.data(), checksums)),
+                                                done,
+                                                unavailable);
+                                    }));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ashlar.replication.group.blocks;
 import io.ashlar.chunkstore.BlockCipher;
 import io.ashlar.chunkstore.Blocks;
 import io.ashlar.common.BlockRange;
+import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
 import java.util.function.BooleanSupplier;
@@ -32,13 +33,15 @@ public final class ReadModifyWrite {
      * @param cipher the volume's cipher
      * @param then appends the entry, if any. Receives null if no member has intact contents. Not
      *     called for a dropped request
+     * @param refused receives the reply instead if the volume's base does not answer
      */
     public void read(
             BlockRange range,
             Rule holding,
             BlockCipher cipher,
             BooleanSupplier isDropped,
-            Consumer<@Nullable Blocks> then) {
+            Consumer<@Nullable Blocks> then,
+            Consumer<PgReply> refused) {
         gate.acquire(
                 range,
                 () -> {
@@ -56,6 +59,12 @@ public final class ReadModifyWrite {
                                 if (!isDropped.getAsBoolean()) {
                                     then.accept(found == null ? null : cipher.open(range, found));
                                 }
+                                if (held) {
+                                    gate.release(range);
+                                }
+                            },
+                            () -> {
+                                refused.accept(BaseBlocks.UNAVAILABLE);
                                 if (held) {
                                     gate.release(range);
                                 }

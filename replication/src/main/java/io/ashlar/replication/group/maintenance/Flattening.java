@@ -89,7 +89,9 @@ public final class Flattening implements MaintenanceTask {
                     && open.isRunning()
                     && open.left().contains(group.id())) {
                 VolumeRecord record = group.view().volumes().get(id);
-                if (record != null && record.layers().since() == since) {
+                if (record != null
+                        && record.layers().since() == since
+                        && !group.view().backups().bases().containsKey(id)) {
                     job = open;
                     volume = id;
                     retryNanos = nowNanos + RETRY_NANOS;
@@ -237,7 +239,8 @@ public final class Flattening implements MaintenanceTask {
                             blocks -> {
                                 copy(range, blocks, began, () -> copy(ranges, done));
                                 gate.release(range);
-                            });
+                            },
+                            () -> gate.release(range)); // only a volume with a base can be refused
                 });
     }
 

@@ -52,7 +52,8 @@ final class CompareRequests {
                 Rule.COMPARE_HELD,
                 cipher,
                 isDropped,
-                found -> decide(what, range, cipher, found, done));
+                found -> decide(what, range, cipher, found, done),
+                done);
     }
 
     private void decide(

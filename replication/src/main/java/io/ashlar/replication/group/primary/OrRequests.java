@@ -45,7 +45,8 @@ final class OrRequests {
                 Rule.OR_HELD,
                 cipher,
                 isDropped,
-                found -> write(what, range, cipher, found, done));
+                found -> write(what, range, cipher, found, done),
+                done);
     }
 
     private void write(

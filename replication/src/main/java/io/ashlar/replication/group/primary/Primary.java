@@ -23,6 +23,7 @@ import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.PrimaryTerm;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.catchup.CatchUp;
+import io.ashlar.replication.group.maintenance.Filling;
 import io.ashlar.replication.group.maintenance.Flattening;
 import io.ashlar.replication.group.maintenance.IncomingVolume;
 import io.ashlar.replication.group.maintenance.MaintenanceTask;
@@ -170,6 +171,7 @@ public final class Primary implements PrimaryTerm {
                         reclaim,
                         new SpanJoining(this, group, environment),
                         new Flattening(this, group, environment, replica, gate, requests.seen()),
+                        new Filling(this, group, environment, requests.bases()),
                         new IncomingVolume(this, group, environment, replica, gate, sweep));
         this.readLeases = new ReadLeases(this, group, environment);
         this.reconciliation = new Reconciliation(this, group, replica, environment.reconciles());

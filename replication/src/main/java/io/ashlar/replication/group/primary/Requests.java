@@ -12,10 +12,12 @@ import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
 import io.ashlar.replication.PgRules.Rule;
+import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.LayeredReader;
 import io.ashlar.replication.group.blocks.RangeLock;
@@ -59,6 +61,7 @@ public final class Requests {
     private final Replica replica;
     private final RangeLock gate = new RangeLock();
     private final BlockRepair repair;
+    private final BaseBlocks bases;
     private final LayeredReader seen;
     private final CompareRequests comparisons;
     private final OrRequests orWrites;
@@ -95,7 +98,8 @@ public final class Requests {
         this.environment = environment;
         this.replica = replica;
         this.repair = new BlockRepair(primary, group, environment, replica, gate);
-        this.seen = new LayeredReader(primary, group, replica, repair);
+        this.bases = new BaseBlocks(primary, group, environment, replica, gate);
+        this.seen = new LayeredReader(primary, group, replica, repair, bases);
         ReadModifyWrite blocks = new ReadModifyWrite(environment.rules(), gate, seen);
         this.comparisons = new CompareRequests(primary, environment.rules(), blocks);
         this.orWrites = new OrRequests(primary, blocks);
@@ -108,6 +112,10 @@ public final class Requests {
 
     LayeredReader seen() {
         return seen;
+    }
+
+    BaseBlocks bases() {
+        return bases;
     }
 
     RangeLock gate() {
@@ -468,6 +476,12 @@ public final class Requests {
                     if (held) {
                         gate.release(range);
                     }
+                },
+                () -> {
+                    finish(request, BaseBlocks.UNAVAILABLE);
+                    if (held) {
+                        gate.release(range);
+                    }
                 });
     }
 
@@ -510,6 +524,9 @@ public final class Requests {
                 () -> {
                     if (isDropped(request)) {
                         gate.release(range);
+                    } else if (bases.of(trim.volume()) != null
+                            && environment.rules().has(Rule.TRIM_HIDES_BASE)) {
+                        appendTrim(request, range, true);
                     } else {
                         seen.mayBeInOlderLayers(
                                 range, isInOlderLayer -> trim(request, range, isInOlderLayer));
@@ -644,11 +661,14 @@ public final class Requests {
             return;
         }
         List<LayerSpan> beneath = seen.beneath(range.chunk());
+        ExternalBase base = bases.of(range.chunk().volume());
         reads.add(request);
         boolean leaseBefore = environment.rules().has(Rule.READ_CHECK) || primary.hasLease();
         long beganNanos = environment.clock().nanos();
         LayerMaps.Route route =
-                request.readsAllLayers ? null : replica.layerMaps().route(range, beneath);
+                request.readsAllLayers || base != null
+                        ? null
+                        : replica.layerMaps().route(range, beneath);
         replica.read(
                 route == null ? range : route.source(),
                 result -> {
@@ -676,7 +696,7 @@ public final class Requests {
                     } else if (route != null) {
                         answerRead(request, range, route, result);
                     } else {
-                        answerRead(request, range, beneath, result);
+                        answerRead(request, range, beneath, base, result);
                     }
                 });
     }
@@ -694,9 +714,21 @@ public final class Requests {
     }
 
     private void answerRead(
-            OwnerRequest request, BlockRange range, List<LayerSpan> beneath, ReadResult result) {
+            OwnerRequest request,
+            BlockRange range,
+            List<LayerSpan> beneath,
+            @Nullable ExternalBase base,
+            ReadResult result) {
         PgRequest.Read read = (PgRequest.Read) request.what;
         switch (result) {
+            case ReadResult.Ok(Blocks blocks) when base != null ->
+                    seen.complete(
+                            beneath,
+                            base,
+                            range,
+                            blocks,
+                            all -> answerRead(request, range, read.offset(), read.length(), all),
+                            () -> finish(request, BaseBlocks.UNAVAILABLE));
             case ReadResult.Ok(Blocks blocks) -> {
                 if (!beneath.isEmpty() && blocks.hasAbsent()) {
                     replica.layerMaps().onMiss(range.chunk(), beneath);

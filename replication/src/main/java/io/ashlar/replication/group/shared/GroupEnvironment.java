@@ -1,11 +1,13 @@
 package io.ashlar.replication.group.shared;
 
 import io.ashlar.common.Clock;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.Isolation;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.replication.BlockGroups;
+import io.ashlar.replication.ExternalImages;
 import io.ashlar.replication.PeerTransport;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.PgRules.Rule;
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
  * @param copies throttles catch-up copies
  * @param learnShare the in-flight bytes that this process allows each catch-up source
  * @param reconciles limits the memory that new primaries use for reconcile
+ * @param merges limits the groups that copy blocks for a merge on each device
+ * @param fills limits the groups that copy from each source of external bases
  * @param startedNanos when the process started
  * @param fatal halts the process, with a reason, when it can no longer keep its promises
  */
@@ -47,7 +51,9 @@ public record GroupEnvironment(
         LearnShare learnShare,
         ReconcileBudget reconciles,
         VolumeChanges.Cache volumeChanges,
-        MergeTurns merges,
+        Turns<DeviceId> merges,
+        Turns<String> fills,
+        ExternalImages images,
         long startedNanos,
         Consumer<String> fatal) {
     /**

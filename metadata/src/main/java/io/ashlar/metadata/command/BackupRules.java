@@ -1,0 +1,204 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.BackupBook;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Commands about backup repositories and policies. */
+final class BackupRules {
+    private BackupRules() {}
+
+    static Result setRepository(Step step, Command.SetBackupRepository command) {
+        BackupRepository repository = command.repository();
+        String name = repository.name();
+        BackupBook book = step.state().backups();
+        if (!Names.isName(name)) {
+            return step.rejected(
+                    Reason.INVALID, "repository " + Names.quoted(name) + ": " + Names.NAME_RULE);
+        }
+        if (repository.caCertificates().length() > Limits.CA_CERTIFICATES_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "the CA certificates are too long; give only those of the server's CA");
+        }
+        Optional<BackupRepository> former = Optional.ofNullable(book.repositories().get(name));
+        if (!former.map(BackupRepository::secrets).equals(command.expected())) {
+            return step.rejected(
+                    Reason.STALE, "repository " + name + " was changed meanwhile; try again");
+        }
+        if (former.isEmpty() && book.repositories().size() >= Limits.BACKUP_REPOSITORIES_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "there are "
+                            + Limits.BACKUP_REPOSITORIES_MAX
+                            + " repositories already; remove one");
+        }
+        return step.applied(step.state().withBackups(book.withRepository(name, repository)));
+    }
+
+    static Result deleteRepository(Step step, Command.DeleteBackupRepository command) {
+        String name = command.name();
+        BackupBook book = step.state().backups();
+        if (!book.repositories().containsKey(name)) {
+            return noRepository(step, name);
+        }
+        for (BackupPolicy policy : book.policies().values()) {
+            if (policy.settings().repository().equals(name)) {
+                return step.rejected(
+                        Reason.IN_USE,
+                        "policy "
+                                + policy.name()
+                                + " uses repository "
+                                + name
+                                + "; delete the policy first");
+            }
+        }
+        for (var base : book.bases().entrySet()) {
+            if (base.getValue() instanceof ExternalBase.OfBackup backup
+                    && backup.repository().equals(name)) {
+                return step.rejected(
+                        Reason.IN_USE,
+                        step.state().nameOf(base.getKey())
+                                + " is being restored from repository "
+                                + name
+                                + "; wait for its job, or delete the volume and purge it from the trash");
+            }
+        }
+        return step.applied(step.state().withBackups(book.withRepository(name, null)));
+    }
+
+    static Result noRepository(Step step, String name) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "there is no repository "
+                        + Names.quoted(name)
+                        + "; list them with 'ashlar backup repository list'");
+    }
+
+    static Result setPolicy(Step step, Command.SetBackupPolicy command) {
+        String name = command.name();
+        BackupBook book = step.state().backups();
+        String problem = Names.isName(name) ? command.settings().problem() : Names.NAME_RULE;
+        if (command.volumes().isEmpty()
+                || command.volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
+            problem =
+                    command.volumes().size()
+                            + " volumes; name 1 to "
+                            + Limits.VOLUMES_PER_BACKUP_MAX;
+        }
+        if (problem != null) {
+            return step.rejected(Reason.INVALID, "policy " + Names.quoted(name) + ": " + problem);
+        }
+        String repository = command.settings().repository();
+        if (!book.repositories().containsKey(repository)) {
+            return noRepository(step, repository);
+        }
+        for (VolumeId id : command.volumes()) {
+            VolumeRecord volume = step.state().volumes().get(id);
+            if (volume == null || volume.isDeleted()) {
+                return VolumeRules.notFound(step, id);
+            }
+        }
+        BackupPolicy former = book.policies().get(name);
+        if (former == null && book.policies().size() >= Limits.BACKUP_POLICIES_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "there are " + Limits.BACKUP_POLICIES_MAX + " policies already; delete one");
+        }
+        BackupStatus status =
+                former != null && former.settings().repository().equals(repository)
+                        ? former.status()
+                        : BackupStatus.begin(command.series(), command.millis());
+        var policy =
+                new BackupPolicy(name, command.volumes(), command.settings(), status, step.index());
+        return step.applied(step.state().withBackups(book.withPolicy(name, policy)));
+    }
+
+    static Result deletePolicy(Step step, Command.DeleteBackupPolicy command) {
+        BackupBook book = step.state().backups();
+        return book.policies().containsKey(command.name())
+                ? step.applied(step.state().withBackups(book.withPolicy(command.name(), null)))
+                : noPolicy(step, command.name());
+    }
+
+    private static Result noPolicy(Step step, String name) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "there is no policy "
+                        + Names.quoted(name)
+                        + "; list them with 'ashlar backup status'");
+    }
+
+    static Result setStatus(Step step, Command.SetBackupStatus command) {
+        BackupPolicy policy = step.state().backups().policies().get(command.policy());
+        if (policy == null) {
+            return noPolicy(step, command.policy());
+        }
+        if (policy.revision() != command.expectedRevision()) {
+            return step.rejected(
+                    Reason.STALE, "policy " + policy.name() + " was changed meanwhile; try again");
+        }
+        return step.applied(with(step.state(), policy.with(command.status(), step.index())));
+    }
+
+    static Result begin(Step step, Command.BeginBackup command) {
+        Result set = setStatus(step, command.change());
+        if (!(set.outcome() instanceof Outcome.Applied)) {
+            return set;
+        }
+        BackupStatus status = command.change().status();
+        if (status.running().isEmpty()) {
+            return step.rejected(
+                    Reason.INVALID, "a backup without a run; this is a bug of whoever proposed it");
+        }
+        var labels = new TreeMap<>(Map.of(BackupPolicy.SNAPSHOT_LABEL, command.change().policy()));
+        Result taken =
+                LabelRules.create(
+                        new Step(set.state(), step.index()),
+                        new Command.CreateLabeled(command.snapshots(), labels));
+        if (taken.outcome() instanceof Outcome.Rejected rejected) {
+            return step.rejected(rejected.reason(), rejected.message());
+        }
+        TreeMap<VolumeId, Long> layers = new TreeMap<>();
+        for (Command.TakeSnapshots.Part part : command.snapshots().volumes()) {
+            layers.put(part.volume(), VolumeRules.present(step.state(), part.volume()).layer());
+        }
+        BackupRun run = status.running().get();
+        var frozen =
+                new BackupRun(
+                        run.number(),
+                        run.millis(),
+                        Collections.unmodifiableSortedMap(layers),
+                        "",
+                        0,
+                        0);
+        BackupPolicy policy =
+                Objects.requireNonNull(
+                        taken.state().backups().policies().get(command.change().policy()));
+        return step.applied(
+                with(
+                        taken.state(),
+                        policy.with(
+                                status.with(next -> next.running = Optional.of(frozen)),
+                                step.index())));
+    }
+
+    private static ControlState with(ControlState state, BackupPolicy policy) {
+        return state.withBackups(state.backups().withPolicy(policy.name(), policy));
+    }
+}

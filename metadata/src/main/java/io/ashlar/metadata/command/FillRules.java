@@ -1,0 +1,91 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.common.ChunkId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.BackupBook;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.VolumeLayers;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Volumes with an external base (docs/protocol.md, "External bases"). */
+final class FillRules {
+    private FillRules() {}
+
+    /** Creates the volume, its base and its job, or nothing. */
+    static Result create(Step step, Command.CreateWithBase command) {
+        ExternalBase base = command.base();
+        BackupBook book = step.state().backups();
+        if (base instanceof ExternalBase.OfBackup backup
+                && !book.repositories().containsKey(backup.repository())) {
+            return BackupRules.noRepository(step, backup.repository());
+        }
+        if (book.bases().size() >= Limits.EXTERNAL_BASES_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    Limits.EXTERNAL_BASES_MAX
+                            + " volumes are being restored or imported already; wait for their jobs");
+        }
+        Result created = ControlStateMachine.apply(step.state(), step.index(), command.creation());
+        if (created.outcome() instanceof Outcome.Rejected) {
+            return created;
+        }
+        VolumeId id = new VolumeId(step.state().nextVolumeId());
+        VolumeRecord volume = created.state().volumes().get(id);
+        if (volume == null
+                || volume.layer() != ChunkId.FIRST_LAYER
+                || base.bytes() < 1
+                || base.bytes() > volume.bytes()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "a new volume must hold its base of "
+                            + base.bytes()
+                            + " bytes; give a larger size");
+        }
+        // The first layer cannot tell a missing block from zeros.
+        VolumeLayers layers = VolumeLayers.over(List.of());
+        ControlState state =
+                created.state()
+                        .withVolume(volume.with(layers))
+                        .withBackups(book.withBase(id, base));
+        Result started =
+                JobRules.start(
+                        new Step(state, step.index()),
+                        new Command.StartJob(
+                                new JobKind.Flatten(id, layers.since()), command.stamp()));
+        return started.outcome() instanceof Outcome.Rejected rejected
+                ? step.rejected(rejected.reason(), rejected.message())
+                : step.applied(started.state(), id.value());
+    }
+
+    /** Refuses what would freeze, hide or move the layers of a volume that still has its base. */
+    static @Nullable Result refusal(Step step, ControlState after) {
+        for (var base : after.backups().bases().entrySet()) {
+            VolumeId id = base.getKey();
+            VolumeRecord former = step.state().volumes().get(id);
+            VolumeRecord now = VolumeRules.present(after, id);
+            if (former != null
+                    && (now.layer() != former.layer()
+                            || now.bytes() < former.bytes()
+                            || after.imports().running().containsKey(id)
+                            || JobRules.isOpen(
+                                    after,
+                                    kind ->
+                                            kind instanceof JobKind.MovePool move
+                                                    && move.volume().equals(id)))) {
+                return step.rejected(
+                        Reason.IN_USE,
+                        "volume "
+                                + now.name()
+                                + " is still being filled from its backup or image; wait for its job, which 'ashlar job list' shows");
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,114 @@
+package io.ashlar.metadata.state;
+
+import io.ashlar.common.VolumeId;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Volumes that are backed up together, as one series of a repository.
+ *
+ * @param volumes empty if all were deleted
+ * @param revision the log index of the last change
+ */
+public record BackupPolicy(
+        String name,
+        SortedSet<VolumeId> volumes,
+        Settings settings,
+        BackupStatus status,
+        long revision) {
+    /**
+     * The label, with the policy's name, of the snapshots that the cluster takes and deletes for
+     * it.
+     */
+    public static final String SNAPSHOT_LABEL = "ashlar-backup";
+
+    private static final long MINUTE = 60;
+    private static final long YEAR = 366 * 24 * 60 * MINUTE;
+    private static final long RATE_MIN = 64 << 10;
+
+    /**
+     * @param everySeconds the period; 0 for backups on request only
+     * @param atSeconds the offset into each period, as in {@link SnapshotSchedule}
+     * @param bytesPerSecond limits uploads and verification; 0 for no limit
+     * @param verifySeconds the time between verifications; 0 for none
+     */
+    public record Settings(
+            String repository,
+            long everySeconds,
+            long atSeconds,
+            Keep keep,
+            long bytesPerSecond,
+            long verifySeconds) {
+
+        /** The latest scheduled time up to now; 0 without a schedule. */
+        public long due(long nowMillis) {
+            long every = everySeconds * 1000;
+            long at = atSeconds * 1000;
+            return every == 0 ? 0 : Math.floorDiv(nowMillis - at, every) * every + at;
+        }
+
+        /** Why the settings are invalid; null if they are valid. */
+        public @Nullable String problem() {
+            if (!isPeriod(everySeconds) || !isPeriod(verifySeconds)) {
+                return "the period is invalid; choose whole minutes, up to 366 days";
+            }
+            if (!isPeriod(atSeconds) || atSeconds >= Math.max(1, everySeconds)) {
+                return "the offset is not within the period; choose whole minutes below the period";
+            }
+            if (bytesPerSecond != 0 && bytesPerSecond < RATE_MIN) {
+                return "the rate limit is too low; choose at least 64 KiB per second, or 0 for none";
+            }
+            long[] counts = {keep.last, keep.daily, keep.weekly, keep.monthly};
+            if (keep.last < 1
+                    || Arrays.stream(counts).anyMatch(count -> count < 0)
+                    || Arrays.stream(counts).sum() > Limits.BACKUPS_KEPT_MAX) {
+                return "the retention is invalid; keep the last backup at least, and up to "
+                        + Limits.BACKUPS_KEPT_MAX
+                        + " in all";
+            }
+            return null;
+        }
+
+        private static boolean isPeriod(long seconds) {
+            return seconds >= 0 && seconds <= YEAR && seconds % MINUTE == 0;
+        }
+    }
+
+    /** How many of the latest backups are retained, and for how many days, weeks and months one. */
+    public record Keep(int last, int daily, int weekly, int monthly) {}
+
+    public BackupPolicy with(BackupStatus other, long index) {
+        return new BackupPolicy(name, volumes, settings, other, index);
+    }
+
+    BackupPolicy without(VolumeId volume) {
+        TreeSet<VolumeId> left = new TreeSet<>(volumes);
+        left.remove(volume);
+        return new BackupPolicy(
+                name, Collections.unmodifiableSortedSet(left), settings, status, revision);
+    }
+
+    /** The volumes that can have a snapshot now. */
+    public List<VolumeId> availableVolumes(ControlState state) {
+        return volumes.stream()
+                .filter(id -> !state.isIncomplete(id))
+                .filter(id ->
+                        Optional.ofNullable(state.volumes().get(id))
+                                .filter(volume -> !volume.isTrashed())
+                                .isPresent())
+                .toList();
+    }
+
+    /** Whether the running backup reads this snapshot, or the next one will compare with it. */
+    public boolean needs(VolumeId volume, long layer) {
+        return volumes.contains(volume)
+                && Stream.concat(status.running().stream(), status.last().stream())
+                        .anyMatch(run -> run.layers().getOrDefault(volume, 0L) == layer);
+    }
+}

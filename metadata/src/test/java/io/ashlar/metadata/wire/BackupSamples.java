@@ -1,0 +1,76 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.Payload;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.KeyId;
+import io.ashlar.common.crypt.Sealed;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.state.ExternalBase;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** Records about backups in which no field has its default. */
+public final class BackupSamples {
+    public static final UUID SERIES = new UUID(8, 9);
+    public static final BackupRepository REPOSITORY =
+            new BackupRepository(
+                    "offsite",
+                    "s3://b/p",
+                    "https://s3.example.com",
+                    "eu",
+                    "id",
+                    "pem",
+                    new Sealed(new KeyId(3), Payload.of(new byte[] {1, 2, 3})));
+    public static final ExternalBase BASE =
+            new ExternalBase.OfBackup("offsite", SERIES, 5, "db", 4096);
+
+    private BackupSamples() {}
+
+    public static Command.SetBackupPolicy policy(VolumeId volume) {
+        var settings =
+                new BackupPolicy.Settings(
+                        "offsite", 3600, 60, new BackupPolicy.Keep(1, 2, 3, 4), 1 << 20, 86_400);
+        return new Command.SetBackupPolicy(
+                "nightly", new TreeSet<>(List.of(volume)), settings, SERIES, 1000);
+    }
+
+    public static Command.SetBackupStatus status(long revision) {
+        var layers = new TreeMap<>(Map.of(new VolumeId(1), 2L));
+        var task =
+                new BackupTask(
+                        6,
+                        BackupTask.Kind.BACKUP,
+                        new ProcessId(new NodeId(4), 5),
+                        1,
+                        true,
+                        10,
+                        20);
+        return new Command.SetBackupStatus(
+                "nightly",
+                revision,
+                new BackupStatus(
+                        SERIES,
+                        1000,
+                        4,
+                        2000,
+                        true,
+                        Optional.of(task),
+                        Optional.of(new BackupRun(3, 2000, layers, "checkpoint", 30, 40)),
+                        Optional.of(new BackupRun(2, 1500, layers, "manifest", 50, 60)),
+                        new BackupStatus.Verification(true, "pack", 1200),
+                        "failed; retry",
+                        new TreeSet<>(List.of(1L)),
+                        70));
+    }
+}

@@ -1,0 +1,222 @@
+package io.ashlar.node.api.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Requests about backup policies. */
+public final class PolicyHandlers {
+    private static final BackupPolicy.Settings DEFAULTS =
+            new BackupPolicy.Settings(
+                    "",
+                    Duration.ofDays(1).toSeconds(),
+                    0,
+                    new BackupPolicy.Keep(3, 7, 4, 6),
+                    0,
+                    Duration.ofDays(30).toSeconds());
+
+    /** A policy's worker changes its status too. */
+    private static final int ATTEMPTS = 5;
+
+    private final ControlAccess control;
+
+    public PolicyHandlers(ControlAccess control) {
+        this.control = control;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.named("/v1/backup-policies", r -> list(), BackupSchemas.BackupPolicy::name);
+        String one = "/v1/backup-policies/{policy}";
+        routes.get(one, (r, p) -> ApiResponse.ok(show(p.get("policy"))));
+        routes.add(
+                "PUT",
+                one,
+                (r, p) ->
+                        ApiResponse.ok(
+                                set(p.get("policy"), r.body(BackupSchemas.SetBackupPolicy.class))));
+        routes.add(
+                "DELETE",
+                one,
+                (r, p) -> {
+                    control.submit(new Command.DeleteBackupPolicy(p.get("policy")));
+                    return ApiResponse.empty();
+                });
+        routes.add("POST", one + "/run", (r, p) -> ApiResponse.ok(run(p.get("policy"))));
+        routes.add("POST", one + "/verify", (r, p) -> ApiResponse.ok(verify(p.get("policy"))));
+    }
+
+    private List<BackupSchemas.BackupPolicy> list() {
+        ControlState state = control.current();
+        return state.backups().policies().values().stream()
+                .map(policy -> view(state, policy))
+                .toList();
+    }
+
+    private BackupSchemas.BackupPolicy show(String name) {
+        ControlState state = control.current();
+        return view(state, named(state, name));
+    }
+
+    private static BackupPolicy named(ControlState state, String name) {
+        BackupPolicy policy = state.backups().policies().get(name);
+        if (policy == null) {
+            throw ApiException.notFound(
+                    "there is no policy '" + name + "'", "list them with 'ashlar backup status'");
+        }
+        return policy;
+    }
+
+    private BackupSchemas.BackupPolicy set(String name, BackupSchemas.SetBackupPolicy request) {
+        ControlState state = control.current();
+        BackupPolicy former = state.backups().policies().get(name);
+        if (former == null && (request.repository() == null || request.volumes() == null)) {
+            throw ApiException.invalid("a new policy needs a repository and volumes", "give both");
+        }
+        TreeSet<VolumeId> volumes = new TreeSet<>();
+        if (request.volumes() != null) {
+            request.volumes()
+                    .forEach(volume ->
+                            volumes.add(VolumeHandlers.named(state, String.valueOf(volume)).id()));
+        } else if (former != null) {
+            volumes.addAll(former.volumes());
+        }
+        BackupPolicy.Settings settings =
+                changed(former == null ? DEFAULTS : former.settings(), request);
+        control.submit(
+                new Command.SetBackupPolicy(
+                        name, volumes, settings, UUID.randomUUID(), System.currentTimeMillis()));
+        return show(name);
+    }
+
+    private static BackupPolicy.Settings changed(
+            BackupPolicy.Settings old, BackupSchemas.SetBackupPolicy request) {
+        long every = Objects.requireNonNullElse(request.everySeconds(), old.everySeconds());
+        return new BackupPolicy.Settings(
+                Objects.requireNonNullElse(request.repository(), old.repository()),
+                every,
+                Objects.requireNonNullElse(
+                        request.atSeconds(), every > 0 ? old.atSeconds() % every : 0),
+                new BackupPolicy.Keep(
+                        Objects.requireNonNullElse(request.keepLast(), old.keep().last()),
+                        Objects.requireNonNullElse(request.keepDaily(), old.keep().daily()),
+                        Objects.requireNonNullElse(request.keepWeekly(), old.keep().weekly()),
+                        Objects.requireNonNullElse(request.keepMonthly(), old.keep().monthly())),
+                Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),
+                Objects.requireNonNullElse(request.verifySeconds(), old.verifySeconds()));
+    }
+
+    private BackupSchemas.BackupPolicy run(String name) {
+        ControlState state = control.current();
+        if (named(state, name).availableVolumes(state).isEmpty()) {
+            throw new ApiException(
+                    409,
+                    "in_use",
+                    "all volumes of policy "
+                            + name
+                            + " are deleted, or still being imported or restored",
+                    "wait for them, or name others with 'ashlar backup policy set'");
+        }
+        return request(name, next -> next.isRequested = true);
+    }
+
+    private BackupSchemas.BackupPolicy verify(String name) {
+        if (named(control.current(), name).status().last().isEmpty()) {
+            throw ApiException.notFound(
+                    "policy " + name + " has no backup yet",
+                    "run 'ashlar backup run " + name + "'");
+        }
+        return request(name, next -> next.verification = next.verification.opened());
+    }
+
+    /** Also retries a failed task at once. */
+    private BackupSchemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
+        for (int attempt = 1; ; attempt++) {
+            BackupPolicy policy = named(control.current(), name);
+            BackupStatus status =
+                    policy.status()
+                            .with(
+                                    change.andThen(next -> {
+                                        next.task = next.task.map(BackupTask::withoutFailures);
+                                        next.error = "";
+                                    }));
+            try {
+                control.submit(new Command.SetBackupStatus(name, policy.revision(), status));
+                return show(name);
+            } catch (ApiException e) {
+                if (!e.failure().code().equals("stale") || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static BackupSchemas.BackupPolicy view(ControlState state, BackupPolicy policy) {
+        BackupPolicy.Settings settings = policy.settings();
+        BackupPolicy.Keep keep = settings.keep();
+        BackupStatus status = policy.status();
+        long verified = status.verification().doneMillis();
+        return new BackupSchemas.BackupPolicy(
+                policy.name(),
+                settings.repository(),
+                policy.volumes().stream().map(id -> VolumeRules.present(state, id).name()).toList(),
+                settings.everySeconds(),
+                settings.atSeconds(),
+                keep.last(),
+                keep.daily(),
+                keep.weekly(),
+                keep.monthly(),
+                settings.bytesPerSecond(),
+                settings.verifySeconds(),
+                status.series().toString(),
+                status.isRequested(),
+                status.verification().isOpen(),
+                status.task()
+                        .map(task ->
+                                new BackupSchemas.BackupTask(
+                                        task.kind().name(),
+                                        task.worker().node().value(),
+                                        task.doneBytes(),
+                                        task.totalBytes(),
+                                        task.isFailed()))
+                        .orElse(null),
+                status.last()
+                        .map(run ->
+                                new BackupSchemas.LastBackup(
+                                        Backup.id(status.series(), run.number()),
+                                        time(run.millis()),
+                                        run.readBytes(),
+                                        run.storedBytes()))
+                        .orElse(null),
+                settings.everySeconds() == 0
+                        ? null
+                        : time(
+                                settings.due(System.currentTimeMillis())
+                                        + settings.everySeconds() * 1000),
+                verified == 0 ? null : time(verified),
+                status.error().isEmpty() ? null : status.error(),
+                status.damagedRuns().stream().map(run -> Backup.id(status.series(), run)).toList(),
+                status.repositoryBytes());
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochSecond(millis / 1000).toString();
+    }
+}

@@ -1,0 +1,235 @@
+package io.ashlar.node.api.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Futures;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.common.Secret;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
+import io.ashlar.metadata.command.Outcome;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ChangeRequest;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Json;
+import io.ashlar.node.api.Peers;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.access.KeyHandlers;
+import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.backup.Repositories;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Requests about backup repositories. */
+public final class RepositoryHandlers {
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(15);
+    private static final int SECRET_MAX = 512;
+
+    private final ControlAccess control;
+    private final LocalNode local;
+    private final Peers peers;
+    private final KeyHandlers keys;
+    private final Repositories repositories;
+
+    public RepositoryHandlers(
+            ControlAccess control,
+            LocalNode local,
+            Peers peers,
+            KeyHandlers keys,
+            Repositories repositories) {
+        this.control = control;
+        this.local = local;
+        this.peers = peers;
+        this.keys = keys;
+        this.repositories = repositories;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.named("/v1/backup-repositories", r -> list(), BackupSchemas.BackupRepository::name);
+        String one = "/v1/backup-repositories/{repository}";
+        routes.add(
+                "PUT",
+                one,
+                StorageErrors.handled((r, p) ->
+                        ApiResponse.ok(
+                                set(
+                                        p.get("repository"),
+                                        r.body(BackupSchemas.SetBackupRepository.class)))));
+        routes.add(
+                "DELETE",
+                one,
+                (r, p) -> {
+                    control.submit(new Command.DeleteBackupRepository(p.get("repository")));
+                    return ApiResponse.empty();
+                });
+        routes.get(
+                one + "/backups",
+                StorageErrors.handled((r, p) -> ApiResponse.ok(backups(p.get("repository")))));
+        routes.get(
+                one + "/check",
+                StorageErrors.handled((r, p) -> ApiResponse.ok(checkAll(p.get("repository")))));
+        routes.get(
+                "/v1/local/backup-repositories/{repository}/check",
+                (r, p) -> ApiResponse.ok(check(p.get("repository"))));
+    }
+
+    private List<BackupSchemas.BackupRepository> list() {
+        return control.current().backups().repositories().values().stream()
+                .map(RepositoryHandlers::view)
+                .toList();
+    }
+
+    private static BackupSchemas.BackupRepository view(BackupRepository repository) {
+        return new BackupSchemas.BackupRepository(
+                repository.name(),
+                repository.url(),
+                orNull(repository.endpoint()),
+                orNull(repository.region()),
+                orNull(repository.accessKeyId()));
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    /** Opens the repository first, and creates it if its location has none. */
+    private BackupSchemas.BackupRepository set(
+            String name, BackupSchemas.SetBackupRepository request) {
+        Repositories.Access access = access(request);
+        ControlState state = control.current();
+        BackupRepository former = state.backups().repositories().get(name);
+        if (former != null
+                && !repositories
+                        .access(former)
+                        .key()
+                        .fingerprint()
+                        .equals(access.key().fingerprint())) {
+            throw new ApiException(
+                    409,
+                    "exists",
+                    "repository " + name + " exists, and has another key",
+                    "give its key file, or choose another name");
+        }
+        BackupRepository repository = access.seal(name, keys.shared());
+        Command command =
+                new Command.SetBackupRepository(
+                        repository, Optional.ofNullable(former).map(BackupRepository::secrets));
+        if (ControlStateMachine.apply(state, state.index() + 1, command).outcome()
+                instanceof Outcome.Rejected rejected) {
+            throw ApiException.of(rejected);
+        }
+        if (!ChangeRequest.isCurrentDryRun()) {
+            repositories.call(
+                    repository.url(),
+                    () -> {
+                        Repository.openOrCreate(access.location().open(), access.key()).close();
+                        return name;
+                    });
+        }
+        control.submit(command);
+        return view(repository);
+    }
+
+    private static Repositories.Access access(BackupSchemas.SetBackupRepository request) {
+        RepositoryKey key =
+                RepositoryKey.parse(StorageErrors.required(request.keySecret(), "keySecret"))
+                        .orElseThrow(() ->
+                                ApiException.invalid(
+                                        "this is not the key of a backup repository",
+                                        "give the key file that 'ashlar backup repository add' has written"));
+        String secret = Objects.requireNonNullElse(request.secretAccessKey(), "");
+        if (secret.length() > SECRET_MAX) {
+            throw ApiException.invalid(
+                    "the secret access key is too long",
+                    "give up to " + SECRET_MAX + " characters");
+        }
+        var location =
+                new StoreLocation(
+                        StorageErrors.required(request.url(), "url"),
+                        Objects.requireNonNullElse(request.endpoint(), ""),
+                        Objects.requireNonNullElse(request.region(), ""),
+                        Objects.requireNonNullElse(request.accessKeyId(), ""),
+                        Secret.of(secret),
+                        Objects.requireNonNullElse(request.caCertificates(), ""));
+        return new Repositories.Access(location, key);
+    }
+
+    private List<BackupSchemas.VolumeBackup> backups(String name) {
+        ControlState state = control.current();
+        Map<UUID, BackupStatus> own = new HashMap<>();
+        state.backups()
+                .policies()
+                .values()
+                .forEach(policy -> own.put(policy.status().series(), policy.status()));
+        return repositories.with(Repositories.named(state, name), Repository::backups).stream()
+                .map(backup -> {
+                    BackupStatus status = own.get(backup.series());
+                    return new BackupSchemas.VolumeBackup(
+                            backup.id(),
+                            backup.policy(),
+                            PolicyHandlers.time(backup.millis()),
+                            backup.volumes(),
+                            status == null ? null : status.damagedRuns().contains(backup.run()));
+                })
+                .toList();
+    }
+
+    private List<BackupSchemas.RepositoryCheck> checkAll(String name) {
+        ControlState state = control.current();
+        String path =
+                "/v1/local/backup-repositories/"
+                        + Repositories.named(state, name).name()
+                        + "/check";
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<BackupSchemas.RepositoryCheck>> checks = new ArrayList<>();
+            for (NodeRecord node : state.nodes().values()) {
+                checks.add(
+                        threads.submit(() ->
+                                node.id().equals(local.self().node())
+                                        ? check(name)
+                                        : check(node, path)));
+            }
+            return checks.stream().map(Futures::await).toList();
+        }
+    }
+
+    private BackupSchemas.RepositoryCheck check(NodeRecord node, String path) {
+        try {
+            return Json.PEERS.readValue(
+                    peers.download(node, path, CHECK_TIMEOUT), BackupSchemas.RepositoryCheck.class);
+        } catch (ApiException e) {
+            return new BackupSchemas.RepositoryCheck(node.id().value(), e.getMessage());
+        }
+    }
+
+    private BackupSchemas.RepositoryCheck check(String name) {
+        int node = local.self().node().value();
+        try {
+            return repositories.with(
+                    Repositories.named(control.current(), name),
+                    repository -> {
+                        repository.checkWritable(UUID.randomUUID());
+                        return new BackupSchemas.RepositoryCheck(node, null);
+                    });
+        } catch (StorageException e) {
+            return new BackupSchemas.RepositoryCheck(node, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package io.ashlar.node.api.backups;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.Series;
+import io.ashlar.backup.format.Manifest;
+import io.ashlar.backup.nbd.NbdAddress;
+import io.ashlar.backup.nbd.NbdImage;
+import io.ashlar.common.Sizes;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ChangeRequest;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.Routes;
+import io.ashlar.node.api.cluster.JobStamps;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import io.ashlar.node.backup.Repositories;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Requests that create a volume with an external base. */
+public final class RestoreHandlers {
+    private final ControlAccess control;
+    private final VolumeHandlers volumes;
+    private final JobStamps stamps;
+    private final Repositories repositories;
+
+    public RestoreHandlers(
+            ControlAccess control,
+            VolumeHandlers volumes,
+            JobStamps stamps,
+            Repositories repositories) {
+        this.control = control;
+        this.volumes = volumes;
+        this.stamps = stamps;
+        this.repositories = repositories;
+    }
+
+    public void addRoutes(Routes routes) {
+        routes.named("/v1/restores", r -> list(), BackupSchemas.Fill::volume);
+        routes.add(
+                "POST",
+                "/v1/restores",
+                StorageErrors.handled((r, p) ->
+                        ApiResponse.created(restore(r.body(BackupSchemas.RestoreBackup.class)))));
+        routes.add(
+                "POST",
+                "/v1/live-imports",
+                StorageErrors.handled((r, p) ->
+                        ApiResponse.created(importLive(r.body(BackupSchemas.LiveImport.class)))));
+    }
+
+    private List<BackupSchemas.Fill> list() {
+        ControlState state = control.current();
+        return state.backups().bases().entrySet().stream()
+                .filter(each -> !VolumeRules.present(state, each.getKey()).isTrashed())
+                .map(each -> view(state, each.getKey(), each.getValue()))
+                .sorted(Comparator.comparing(BackupSchemas.Fill::volume))
+                .toList();
+    }
+
+    private static BackupSchemas.Fill view(ControlState state, VolumeId id, ExternalBase base) {
+        VolumeRecord volume = VolumeRules.present(state, id);
+        Optional<JobRecord> job =
+                state.jobs().all().values().stream()
+                        .filter(each ->
+                                each.kind() instanceof JobKind.Flatten flatten
+                                        && flatten.volume().equals(id))
+                        .reduce((_, later) -> later);
+        String source =
+                switch (base) {
+                    case ExternalBase.OfNbd nbd -> nbd.url();
+                    case ExternalBase.OfBackup backup ->
+                            "backup "
+                                    + Backup.id(backup.series(), backup.run())
+                                    + " in "
+                                    + backup.repository();
+                };
+        return new BackupSchemas.Fill(
+                volume.name(),
+                volume.bytes(),
+                source,
+                job.map(JobRecord::id).orElse(null),
+                job.map(each -> (int) (100 * each.done() / Math.max(1, each.total()))).orElse(0));
+    }
+
+    private record Found(Backup backup, List<Manifest.Settings> volumes) {}
+
+    /** Creates no volume if one of the names is taken. */
+    private List<BackupSchemas.Fill> restore(BackupSchemas.RestoreBackup request) {
+        String repository = StorageErrors.required(request.repository(), "repository");
+        ControlState state = control.current();
+        Found found = find(Repositories.named(state, repository), request);
+        if (request.name() != null && (found.volumes().size() > 1 || request.suffix() != null)) {
+            throw ApiException.invalid(
+                    "a new name is for a single volume",
+                    "choose one volume, or give only a suffix");
+        }
+        List<Supplier<Command.CreateWithBase>> creations = new ArrayList<>();
+        for (Manifest.Settings settings : found.volumes()) {
+            var base =
+                    new ExternalBase.OfBackup(
+                            repository,
+                            found.backup().series(),
+                            found.backup().run(),
+                            settings.name(),
+                            settings.bytes());
+            VolumeSchemas.CreateVolume volume = volume(request, settings);
+            if (state.volumeNamed(String.valueOf(volume.name())).isPresent()) {
+                throw new ApiException(
+                        409,
+                        "exists",
+                        "volume " + volume.name() + " exists",
+                        "restore under another name (--as, --suffix), or rename that volume");
+            }
+            creations.add(() -> command(volume, base));
+        }
+        return creations.stream().map(Supplier::get).map(this::create).toList();
+    }
+
+    private Found find(BackupRepository source, BackupSchemas.RestoreBackup request) {
+        String wanted = StorageErrors.required(request.backup(), "backup");
+        boolean isDryRun = ChangeRequest.isCurrentDryRun();
+        return repositories.with(
+                source,
+                repository -> {
+                    Backup backup = repository.find(wanted);
+                    Set<String> names =
+                            request.volumes() == null || request.volumes().isEmpty()
+                                    ? backup.volumes().keySet()
+                                    : request.volumes().stream()
+                                            .map(backup::volume)
+                                            .collect(Collectors.toSet());
+                    Series series = repository.series(backup.series());
+                    if (!isDryRun) {
+                        series.pins().tryToAdd(backup.run(), System.currentTimeMillis());
+                    }
+                    return new Found(
+                            backup,
+                            series.manifest(backup.run()).volumes().stream()
+                                    .map(Manifest.Volume::settings)
+                                    .filter(each -> names.contains(each.name()))
+                                    .toList());
+                });
+    }
+
+    private static VolumeSchemas.CreateVolume volume(
+            BackupSchemas.RestoreBackup request, Manifest.Settings settings) {
+        String name =
+                Objects.requireNonNullElse(
+                        request.name(),
+                        settings.name() + Objects.requireNonNullElse(request.suffix(), ""));
+        // Drivers identify volumes by their labels, so a copy under another name gets none.
+        SortedMap<String, @Nullable String> labels =
+                name.equals(settings.name()) ? new TreeMap<>(settings.labels()) : null;
+        return new VolumeSchemas.CreateVolume(
+                name,
+                null,
+                settings.bytes(),
+                request.pool(),
+                null,
+                settings.logicalBlockBytes(),
+                null,
+                null,
+                Objects.requireNonNullElse(request.encrypted(), settings.isEncrypted()),
+                null,
+                labels,
+                null);
+    }
+
+    private BackupSchemas.Fill importLive(BackupSchemas.LiveImport request) {
+        String url = StorageErrors.required(request.source(), "source");
+        NbdAddress address = NbdAddress.parse(url);
+        long bytes = repositories.call(address.toString(), () -> NbdImage.probe(address));
+        return create(
+                command(
+                        new VolumeSchemas.CreateVolume(
+                                request.name(),
+                                null,
+                                Math.ceilDiv(bytes, Sizes.BLOCK_BYTES) * Sizes.BLOCK_BYTES,
+                                request.pool(),
+                                null,
+                                request.logicalBlockBytes(),
+                                null,
+                                null,
+                                request.encrypted(),
+                                null,
+                                null,
+                                null),
+                        new ExternalBase.OfNbd(url, bytes)));
+    }
+
+    private Command.CreateWithBase command(VolumeSchemas.CreateVolume volume, ExternalBase base) {
+        return new Command.CreateWithBase(volumes.creation(volume), base, stamps.now());
+    }
+
+    private BackupSchemas.Fill create(Command.CreateWithBase command) {
+        VolumeId id = new VolumeId(control.submit(command).value());
+        return view(control.current(), id, command.base());
+    }
+}

@@ -1,0 +1,41 @@
+package io.ashlar.node.backup;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Delays its callers so that they do not exceed a rate. An interrupt ends the delay. Thread-safe.
+ */
+final class Pacer implements LongConsumer {
+    /** How much unused time may be made up for. */
+    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LongSupplier bytesPerSecond;
+    private long freeNanos = System.nanoTime();
+
+    /**
+     * @param bytesPerSecond 0 for no limit; asked each time
+     */
+    Pacer(LongSupplier bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    @Override
+    public void accept(long bytes) {
+        long rate = bytesPerSecond.getAsLong();
+        if (rate > 0) {
+            long until = reserve(bytes * TimeUnit.SECONDS.toNanos(1) / rate);
+            while (until - System.nanoTime() > 0 && !Thread.currentThread().isInterrupted()) {
+                LockSupport.parkNanos(until - System.nanoTime());
+            }
+        }
+    }
+
+    private synchronized long reserve(long nanos) {
+        long earliest = System.nanoTime() - BURST_NANOS;
+        freeNanos = (freeNanos - earliest > 0 ? freeNanos : earliest) + nanos;
+        return freeNanos;
+    }
+}
