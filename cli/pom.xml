@@ -9,6 +9,7 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-security</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-api</artifactId></dependency>
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-backup</artifactId></dependency>
     <!-- What 'ashlar dev' starts, as processes of their own. -->
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.cli.backup.BackupCommand;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.commands.ApiCommand;
 import io.ashlar.cli.commands.ClusterCommand;
@@ -72,6 +73,7 @@ public final class Main implements Runnable {
                     Map.ofEntries(
                             Map.entry("volume", VolumeCommand.class),
                             Map.entry("snapshot", SnapshotCommand.class),
+                            Map.entry("backup", BackupCommand.class),
                             Map.entry("node", NodeCommand.class),
                             Map.entry("host", HostCommand.class),
                             Map.entry("host-group", HostGroupCommand.class),

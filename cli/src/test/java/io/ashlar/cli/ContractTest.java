@@ -108,6 +108,8 @@ class ContractTest {
             answer = "{\"mappings\": []}";
         } else if (path.equals("/v1/recovery/backup")) {
             answer = "{\"contents\": \"\", \"current\": true}";
+        } else if (path.endsWith("/check")) {
+            answer = "[]";
         } else if (path.equals("/v1/paths")) {
             answer = "{\"paths\": [], \"silent\": []}";
         } else if (path.endsWith("/extents")) {
@@ -178,11 +180,12 @@ class ContractTest {
 
     static Stream<String> examples() {
         return Examples.all().stream()
-                // These act on this machine; SetupTest, PackageIT, SecureClusterIT and RecoveryIT
+                // These act on this machine; SetupTest, PackageIT, SecureClusterIT, RecoveryIT and
+                // BackupIT
                 // run them.
                 .filter(line ->
                         !line.matches(
-                                "ashlar (dev|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
+                                "ashlar (dev|backup extract|key create|log(in|out)|cluster (init|secure)|node (join|rejoin|enroll|run)|recovery (survey|start)).*"));
     }
 
     /** Protects people and programs: what an example sends is what the contract takes. */
@@ -192,7 +195,7 @@ class ContractTest {
         List<String> words = new ArrayList<>(Arrays.asList(example.split(" +#")[0].split(" ")));
         words.removeFirst();
         words.replaceAll(word ->
-                word.matches(".*\\.(img|ash|ova|backup|zip)")
+                word.matches(".*\\.(img|ash|ova|backup|repokey|zip)")
                         ? files.resolve(word).toString()
                         : word);
         if (example.matches("ashlar volume import [^-].*")) {

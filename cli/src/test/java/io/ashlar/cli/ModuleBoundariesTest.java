@@ -21,6 +21,7 @@ class ModuleBoundariesTest {
     private static final String COMMON = "io.ashlar.common..";
     private static final String API = "io.ashlar.api..";
     private static final String SECURITY = "io.ashlar.security..";
+    private static final String BACKUP = "io.ashlar.backup..";
     private static final String METADATA = "io.ashlar.metadata..";
     private static final String CHUNK_STORE = "io.ashlar.chunkstore..";
     private static final String REPLICATION = "io.ashlar.replication..";
@@ -58,15 +59,27 @@ class ModuleBoundariesTest {
         mayUse(COMMON).check(ours);
         mayUse(API).check(ours);
         mayUse(SECURITY, COMMON).check(ours);
+        mayUse(BACKUP, COMMON).check(ours);
         mayUse(METADATA, COMMON, SECURITY).check(ours);
         mayUse(CHUNK_STORE, COMMON).check(ours);
         mayUse(REPLICATION, COMMON, SECURITY, CHUNK_STORE, METADATA).check(ours);
         mayUse(VOLUME, COMMON, METADATA, REPLICATION).check(ours);
         mayUse(ISCSI, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
         mayUse(NVME, COMMON, "io.ashlar.volume", "io.ashlar.volume.transport").check(ours);
-        mayUse(NODE, COMMON, SECURITY, API, METADATA, CHUNK_STORE, REPLICATION, VOLUME, ISCSI, NVME)
+        mayUse(
+                        NODE,
+                        COMMON,
+                        SECURITY,
+                        API,
+                        BACKUP,
+                        METADATA,
+                        CHUNK_STORE,
+                        REPLICATION,
+                        VOLUME,
+                        ISCSI,
+                        NVME)
                 .check(ours);
-        mayUse(CLI, COMMON, SECURITY, API).check(ours);
+        mayUse(CLI, COMMON, SECURITY, API, BACKUP).check(ours);
     }
 
     /** Protects against modules that need each other. */

@@ -124,7 +124,7 @@ public final class ClusterCommand {
         return text.equals("auto") ? 0 : Integer.parseInt(text);
     }
 
-    static long seconds(Connection connection, String text) {
+    public static long seconds(Connection connection, String text) {
         if (TimeSpan.isAmbiguous(text)) {
             throw connection.usage(
                     "'" + text + "' could mean minutes or months; write for example 1min or 30d");
@@ -137,7 +137,7 @@ public final class ClusterCommand {
                                         + "' is not a time; write for example 90s, 10min, 2h or 1d"));
     }
 
-    static @Nullable Long bytes(Connection connection, @Nullable String text) {
+    public static @Nullable Long bytes(Connection connection, @Nullable String text) {
         try {
             return text == null ? null : ByteSize.parse(text);
         } catch (IllegalArgumentException e) {

@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,13 +82,14 @@ public final class KeyCommand {
     }
 
     private static String keys(List<ClusterSchemas.Key> keys) {
-        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS");
+        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES");
         for (ClusterSchemas.Key key : keys) {
             table.row(
                     key.id(),
                     key.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
                     key.volumes(),
-                    key.hosts());
+                    key.hosts(),
+                    Objects.requireNonNullElse(key.repositories(), 0));
         }
         return table.render();
     }

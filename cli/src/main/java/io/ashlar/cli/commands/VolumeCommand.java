@@ -4,6 +4,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.SnapshotSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.cli.backup.LiveImportCommand;
 import io.ashlar.cli.client.ApiClient;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.Confirmation;
@@ -30,7 +31,12 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
         name = "volume",
         description = "Create, clone, list, show, label, resize, delete, restore and map volumes.",
-        subcommands = {RewindCommand.class, ExportCommand.class, ImportCommand.class})
+        subcommands = {
+            RewindCommand.class,
+            ExportCommand.class,
+            ImportCommand.class,
+            LiveImportCommand.class
+        })
 public final class VolumeCommand {
     private static final String PATH = "/v1/volumes/";
     private static final String TRASH = "/v1/trash";

@@ -90,8 +90,12 @@ public final class Connection {
         return spec.commandLine().getOut();
     }
 
+    public PrintWriter err() {
+        return spec.commandLine().getErr();
+    }
+
     public void warn(String warning) {
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter err = err();
         err.println("ashlar: warning: " + warning);
         err.flush();
     }

@@ -1,0 +1,174 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.PrintableText;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Repositories, policies and backups as text. */
+final class BackupText {
+    private BackupText() {}
+
+    static String repositories(List<BackupSchemas.BackupRepository> repositories) {
+        Table table = new Table("REPOSITORY", "URL", "ENDPOINT");
+        repositories.forEach(each -> table.row(each.name(), each.url(), orDash(each.endpoint())));
+        return repositories.isEmpty()
+                ? "there is no repository; add one with 'ashlar backup repository add'\n"
+                : table.render();
+    }
+
+    static String checks(List<BackupSchemas.RepositoryCheck> checks) {
+        Table table = new Table("NODE", "RESULT");
+        checks.forEach(check ->
+                table.row(
+                        check.node(),
+                        PrintableText.escape(Objects.requireNonNullElse(check.problem(), "ok"))));
+        return table.render();
+    }
+
+    static String backups(List<BackupSchemas.VolumeBackup> backups) {
+        Table table = new Table("BACKUP", "POLICY", "TIME", "VOLUMES");
+        for (BackupSchemas.VolumeBackup backup : backups) {
+            String volumes =
+                    backup.volumes().entrySet().stream()
+                            .map(volume ->
+                                    volume.getKey()
+                                            + " ("
+                                            + ByteSize.format(volume.getValue())
+                                            + ")")
+                            .collect(Collectors.joining(", "));
+            table.row(
+                    backup.id(),
+                    backup.policy(),
+                    backup.time(),
+                    (Boolean.TRUE.equals(backup.isDamaged()) ? "DAMAGED: " : "") + volumes);
+        }
+        return backups.isEmpty() ? "the repository has no backup\n" : table.render();
+    }
+
+    static String policies(List<BackupSchemas.BackupPolicy> policies) {
+        Table table =
+                new Table("POLICY", "REPOSITORY", "VOLUMES", "LAST", "NEXT", "STORED", "STATE");
+        for (BackupSchemas.BackupPolicy policy : policies) {
+            table.row(
+                    policy.name(),
+                    policy.repository(),
+                    policy.volumes().size(),
+                    policy.last() == null ? "-" : policy.last().time(),
+                    orDash(policy.next()),
+                    ByteSize.format(policy.repositoryBytes()),
+                    state(policy));
+        }
+        return policies.isEmpty()
+                ? "there is no policy; create one with 'ashlar backup policy set'\n"
+                : table.render();
+    }
+
+    static String fills(List<BackupSchemas.Fill> fills) {
+        Table table = new Table("FILLING", "FROM", "JOB", "DONE");
+        fills.forEach(fill ->
+                table.row(
+                        fill.volume(),
+                        fill.source(),
+                        fill.job() == null ? "-" : fill.job(),
+                        fill.percent() + " %"));
+        return fills.isEmpty() ? "" : "\n" + table.render();
+    }
+
+    static String policy(BackupSchemas.BackupPolicy policy) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        lines.put("policy", policy.name());
+        lines.put("volumes", String.join(", ", policy.volumes()));
+        lines.put(
+                "repository",
+                policy.repository()
+                        + ", series "
+                        + policy.series()
+                        + ", "
+                        + ByteSize.format(policy.repositoryBytes()));
+        lines.put(
+                "schedule",
+                policy.everySeconds() == 0
+                        ? "on request"
+                        : "every "
+                                + TimeSpan.format(policy.everySeconds())
+                                + ", next at "
+                                + policy.next());
+        lines.put(
+                "keeps",
+                "the last %s, %s daily, %s weekly, %s monthly"
+                        .formatted(
+                                policy.keepLast(),
+                                policy.keepDaily(),
+                                policy.keepWeekly(),
+                                policy.keepMonthly()));
+        lines.put(
+                "rate",
+                policy.bytesPerSecond() == 0
+                        ? "unlimited"
+                        : ByteSize.format(policy.bytesPerSecond()) + "/s");
+        lines.put(
+                "verified",
+                Objects.requireNonNullElse(policy.verified(), "never")
+                        + (policy.verifySeconds() == 0
+                                ? ""
+                                : "; every " + TimeSpan.format(policy.verifySeconds())));
+        lines.put("last", last(policy));
+        lines.put("state", state(policy));
+        if (!policy.damaged().isEmpty()) {
+            lines.put("damaged", String.join(", ", policy.damaged()));
+        }
+        StringBuilder text = new StringBuilder();
+        lines.forEach((label, value) ->
+                text.append(String.format(Locale.ROOT, "%-12s%s\n", label, value)));
+        return text.toString();
+    }
+
+    static String last(BackupSchemas.BackupPolicy policy) {
+        BackupSchemas.LastBackup last = policy.last();
+        return last == null
+                ? "no backup yet"
+                : "backup %s of %s: %s read, %s stored"
+                        .formatted(
+                                last.id(),
+                                last.time(),
+                                ByteSize.format(last.readBytes()),
+                                ByteSize.format(last.storedBytes()));
+    }
+
+    private static String state(BackupSchemas.BackupPolicy policy) {
+        BackupSchemas.BackupTask task = policy.task();
+        if (task != null && !task.isFailed()) {
+            String percent =
+                    task.totalBytes() == 0
+                            ? ""
+                            : ", " + 100 * task.doneBytes() / task.totalBytes() + " %";
+            String work =
+                    switch (task.kind()) {
+                        case "BACKUP" -> "backing up";
+                        case "VERIFY" -> "verifying";
+                        default -> "pruning";
+                    };
+            return work + " on node " + task.node() + percent;
+        }
+        if (policy.error() != null) {
+            return "failed: " + PrintableText.escape(policy.error());
+        }
+        if (policy.isRequested() || policy.isVerifying()) {
+            return "waiting to start";
+        }
+        return policy.damaged().isEmpty() ? "idle" : policy.damaged().size() + " damaged backups";
+    }
+
+    private static String orDash(@Nullable String text) {
+        return Objects.requireNonNullElse(text, "-");
+    }
+}

@@ -1,0 +1,185 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
+import io.ashlar.backup.BackupImage;
+import io.ashlar.backup.Futures;
+import io.ashlar.backup.Image;
+import io.ashlar.backup.Repository;
+import io.ashlar.backup.Series;
+import io.ashlar.backup.format.IndexPage;
+import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.OutputFiles;
+import io.ashlar.cli.common.PrivateFile;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.PrintableText;
+import io.ashlar.common.Reason;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ashlar backup extract}. */
+@Command(
+        name = "extract",
+        description = {
+            "Write a volume of a backup to a sparse raw file, without a cluster.",
+            "Without BACKUP and FILE, list the backups."
+        })
+final class ExtractCommand implements Runnable {
+    private static final int PIECE_BYTES = 4 << 20;
+    private static final int READS_MAX = 6;
+    private static final byte[] ZEROS = new byte[IndexPage.SLICE_BYTES];
+
+    private record Piece(long offset, Future<byte[]> data) {}
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec spec;
+
+    @Mixin private final LocationOptions options = new LocationOptions();
+
+    @Parameters(
+            index = "0",
+            paramLabel = "URL",
+            description = "s3://BUCKET/PREFIX, or a directory.")
+    private String url = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "BACKUP",
+            description = "Its id, or a policy for that policy's newest backup.")
+    private @Nullable String name;
+
+    @Parameters(index = "2", arity = "0..1", paramLabel = "FILE", description = "The new file.")
+    private @Nullable Path file;
+
+    @Option(
+            names = "--volume",
+            paramLabel = "VOLUME",
+            description = "The volume, if the backup has several.")
+    private @Nullable String volume;
+
+    @Override
+    public void run() {
+        if (name != null && file == null) {
+            throw CliException.usage("give the file to write after the backup");
+        }
+        RepositoryKey key = options.key();
+        StoreLocation location =
+                options.location(
+                        url.contains("://") ? url : Path.of(url).toAbsolutePath().toString());
+        try (Repository repository = Repository.open(location.open(), key)) {
+            String result =
+                    name == null || file == null
+                            ? list(repository)
+                            : extract(repository, repository.find(name), file);
+            spec.commandLine().getOut().print(result);
+            spec.commandLine().getOut().flush();
+        } catch (StorageException e) {
+            throw CliException.failed(PrintableText.escape(e.getMessage()));
+        }
+    }
+
+    private static String list(Repository repository) {
+        return BackupText.backups(
+                repository.backups().stream()
+                        .map(backup ->
+                                new BackupSchemas.VolumeBackup(
+                                        backup.id(),
+                                        backup.policy(),
+                                        Instant.ofEpochSecond(backup.millis() / 1000).toString(),
+                                        backup.volumes(),
+                                        null))
+                        .toList());
+    }
+
+    private String extract(Repository repository, Backup backup, Path target) {
+        OutputFiles.checkDirectoryOf(target);
+        if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw CliException.failed(target + " exists; name a new file");
+        }
+        Series series = repository.series(backup.series());
+        Image image = BackupImage.of(series, backup.run(), backup.volume(volume));
+        series.pins().tryToAdd(backup.run(), System.currentTimeMillis());
+        Path part = target.resolveSibling(target.getFileName() + ".part");
+        var progress = new Progress(spec.commandLine().getErr(), 0, image.bytes());
+        ExecutorService readers =
+                Executors.newFixedThreadPool(READS_MAX, Thread.ofPlatform().daemon().factory());
+        try {
+            try (FileChannel channel = PrivateFile.create(part)) {
+                copy(image, channel, readers, progress);
+            }
+            PrivateFile.name(part, target);
+            return "backup " + backup.id() + " is in " + target + ": " + progress.end() + "\n";
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "cannot write "
+                            + part
+                            + ": "
+                            + Reason.of(e)
+                            + "; free some space, or name another file");
+        } finally {
+            progress.end();
+            readers.shutdownNow();
+        }
+    }
+
+    private static void copy(
+            Image image, FileChannel channel, ExecutorService readers, Progress progress)
+            throws IOException {
+        channel.write(ByteBuffer.allocate(1), image.bytes() - 1);
+        Deque<Piece> pieces = new ArrayDeque<>();
+        for (long at = 0; at < image.bytes() || !pieces.isEmpty(); ) {
+            if (at >= image.bytes() || pieces.size() == READS_MAX) {
+                Piece piece = pieces.remove();
+                progress.at(
+                        piece.offset(),
+                        write(channel, piece.offset(), Futures.await(piece.data())));
+                continue;
+            }
+            long offset = at;
+            at = image.skipZeros(offset);
+            if (at == offset) {
+                int length = (int) Math.min(PIECE_BYTES, image.bytes() - offset);
+                pieces.add(new Piece(offset, readers.submit(() -> image.read(offset, length))));
+                at += length;
+            }
+        }
+    }
+
+    /** Leaves holes for slices of zeros, and returns how many bytes it has written. */
+    private static int write(FileChannel channel, long offset, byte[] data) throws IOException {
+        int written = 0;
+        for (int at = 0; at < data.length; at += ZEROS.length) {
+            int length = Math.min(ZEROS.length, data.length - at);
+            if (!Arrays.equals(data, at, at + length, ZEROS, 0, length)) {
+                ByteBuffer slice = ByteBuffer.wrap(data, at, length);
+                while (slice.hasRemaining()) {
+                    written += channel.write(slice, offset + slice.position());
+                }
+            }
+        }
+        return written;
+    }
+}

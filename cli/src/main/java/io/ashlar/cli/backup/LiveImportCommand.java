@@ -1,0 +1,50 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Connection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar volume live-import}. */
+@Command(
+        name = "live-import",
+        description = {
+            "Create a volume from an NBD export, and use it while it is copied.",
+            "Serve a disk image or another array's LUN with 'qemu-nbd --read-only --persistent --shared 0'. Every node must reach it, and it must not change until the copy is complete."
+        })
+public final class LiveImportCommand implements Runnable {
+    @Mixin private final Connection connection = new Connection();
+    @Mixin private final WaitOption wait = new WaitOption();
+
+    @Parameters(index = "0", paramLabel = "URL", description = "nbd://HOST[:PORT][/EXPORT]")
+    private String source = "";
+
+    @Parameters(index = "1", paramLabel = "NAME", description = "The new volume.")
+    private String name = "";
+
+    @Option(names = "--pool", paramLabel = "POOL", description = "Its pool; default: 'default'.")
+    private @Nullable String pool;
+
+    @Option(
+            names = "--block-size",
+            paramLabel = "BYTES",
+            description = "The logical block size of the source: 512 (default) or 4096.")
+    private @Nullable Integer logicalBlockBytes;
+
+    @Option(names = "--encrypted", description = "Encrypt it.")
+    private boolean isEncrypted;
+
+    @Override
+    public void run() {
+        var request =
+                new BackupSchemas.LiveImport(name, source, pool, logicalBlockBytes, isEncrypted);
+        JsonNode json = connection.client().change("POST", "/v1/live-imports", request);
+        wait.forFills(connection, json, () -> List.of(Views.of(json, BackupSchemas.Fill.class)));
+    }
+}

@@ -1,0 +1,138 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.StorageException;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.OutputFiles;
+import io.ashlar.cli.common.PrivateFile;
+import io.ashlar.cli.common.SecretFile;
+import io.ashlar.common.Nonces;
+import io.ashlar.common.Reason;
+import io.ashlar.common.SavedText;
+import io.ashlar.common.Secret;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that, with its URL, open a repository. */
+final class LocationOptions {
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    @Option(
+            names = "--key-file",
+            paramLabel = "FILE",
+            required = true,
+            description = "The repository's key.")
+    private Path keyFile = Path.of("");
+
+    @Option(
+            names = "--endpoint",
+            paramLabel = "URL",
+            description = "The S3 server, such as https://s3.example.com; default: AWS.")
+    private String endpoint = "";
+
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "The bucket's region; default: us-east-1.")
+    private String region = "";
+
+    @Option(
+            names = "--access-key-id",
+            paramLabel = "ID",
+            description = "For S3; default: $AWS_ACCESS_KEY_ID.")
+    private @Nullable String accessKeyId;
+
+    @Option(
+            names = "--secret-file",
+            paramLabel = "FILE",
+            description =
+                    "Holds the secret access key; - for standard input. Default: $AWS_SECRET_ACCESS_KEY.")
+    private @Nullable String secretFile;
+
+    @Option(
+            names = "--ca-file",
+            paramLabel = "FILE",
+            description = "The CA of the S3 server, in PEM format; default: the public CAs.")
+    private @Nullable Path caFile;
+
+    Path keyFile() {
+        return keyFile;
+    }
+
+    StoreLocation location(String url) {
+        boolean isS3 = url.startsWith("s3:");
+        String id = accessKeyId != null ? accessKeyId : variable(isS3, "AWS_ACCESS_KEY_ID");
+        String secret =
+                secretFile != null
+                        ? SecretFile.text(secretFile)
+                        : variable(isS3, "AWS_SECRET_ACCESS_KEY");
+        try {
+            return new StoreLocation(
+                    url,
+                    endpoint,
+                    region,
+                    id,
+                    Secret.of(secret),
+                    caFile == null ? "" : read(caFile));
+        } catch (StorageException e) {
+            throw CliException.usage(e.getMessage());
+        }
+    }
+
+    private static String variable(boolean isUsed, String name) {
+        return isUsed ? System.getenv().getOrDefault(name, "").strip() : "";
+    }
+
+    RepositoryKey key() {
+        return RepositoryKey.parse(read(keyFile))
+                .orElseThrow(() ->
+                        CliException.failed(
+                                keyFile
+                                        + " is not the key of a backup repository; give the file that 'ashlar backup repository add' has written"));
+    }
+
+    /** The file is durable before any backup depends on it. Returns whether it is new. */
+    boolean generateKeyIfMissing() {
+        if (Files.exists(keyFile, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        OutputFiles.checkDirectoryOf(keyFile);
+        Path draft = keyFile.resolveSibling(keyFile.getFileName() + ".part");
+        try {
+            try (OutputStream out = Channels.newOutputStream(PrivateFile.create(draft))) {
+                out.write(
+                        RepositoryKey.generate(Nonces.system())
+                                .reveal()
+                                .getBytes(StandardCharsets.US_ASCII));
+            }
+            PrivateFile.name(draft, keyFile);
+            try (FileChannel directory =
+                    FileChannel.open(keyFile.toAbsolutePath().resolveSibling(""))) {
+                directory.force(true);
+            }
+            return true;
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "cannot write " + keyFile + ": " + Reason.of(e) + "; choose another file");
+        }
+    }
+
+    private static String read(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return SavedText.decode(in.readNBytes(FILE_BYTES_MAX));
+        } catch (IOException e) {
+            throw CliException.failed(
+                    "cannot read " + file + ": " + Reason.of(e) + "; correct its name or mode");
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.commands.ClusterCommand;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.TimeSpan;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar backup policy}. */
+@Command(
+        name = "policy",
+        description =
+                "Say which volumes are backed up together, how often, and which backups are kept.")
+final class PolicyCommand {
+    static final String PATH = "/v1/backup-policies";
+
+    static String path(String name) {
+        return PATH + "/" + ApiClient.segment(name);
+    }
+
+    /** The settings of a policy; one that is absent stays as it is. */
+    static final class Settings {
+        @Option(names = "--repository", paramLabel = "NAME", description = "Where its backups go.")
+        @Nullable String repository;
+
+        @Option(
+                names = "--every",
+                paramLabel = "TIME",
+                description = "How often, such as 1h; 0 for on request only. Default: 1d.")
+        @Nullable String every;
+
+        @Option(
+                names = "--at",
+                paramLabel = "TIME",
+                description =
+                        "Offset from the full hour, or from midnight UTC, such as 30min or 02:00.")
+        @Nullable String at;
+
+        @Option(
+                names = "--keep-last",
+                paramLabel = "N",
+                description = "Keep the latest N backups; default: 3.")
+        @Nullable Integer last;
+
+        @Option(
+                names = "--keep-daily",
+                paramLabel = "N",
+                description = "Also keep the last one of N days; default: 7.")
+        @Nullable Integer daily;
+
+        @Option(
+                names = "--keep-weekly",
+                paramLabel = "N",
+                description = "Also keep the last one of N weeks; default: 4.")
+        @Nullable Integer weekly;
+
+        @Option(
+                names = "--keep-monthly",
+                paramLabel = "N",
+                description = "Also keep the last one of N months; default: 6.")
+        @Nullable Integer monthly;
+
+        @Option(
+                names = "--rate",
+                paramLabel = "SIZE",
+                description =
+                        "Limit uploads and verification to this much per second; default: 0, for no limit.")
+        @Nullable String rate;
+
+        @Option(
+                names = "--verify-every",
+                paramLabel = "TIME",
+                description =
+                        "How often all backups are downloaded and verified; 0 for never. Default: 30d.")
+        @Nullable String verifyEvery;
+
+        BackupSchemas.SetBackupPolicy request(
+                Connection connection, @Nullable List<String> volumes) {
+            String offset = at;
+            return new BackupSchemas.SetBackupPolicy(
+                    repository,
+                    volumes,
+                    every == null ? null : ClusterCommand.seconds(connection, every),
+                    offset == null
+                            ? null
+                            : TimeSpan.secondsOfDay(offset)
+                                    .orElseGet(() -> ClusterCommand.seconds(connection, offset)),
+                    last,
+                    daily,
+                    weekly,
+                    monthly,
+                    ClusterCommand.bytes(connection, rate),
+                    verifyEvery == null ? null : ClusterCommand.seconds(connection, verifyEvery));
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Create a policy and start its first backup, or change a policy.",
+                "Settings that are not given stay as they are. Asks for confirmation if this removes volumes, or keeps fewer backups."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Mixin WaitOption wait,
+            @Mixin Settings settings,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The policy.") String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "VOLUME",
+                            split = ",",
+                            arity = "0..1",
+                            description =
+                                    "The volumes, separated by commas; all are captured at the same point in time.")
+                    @Nullable List<String> volumes) {
+        BackupSchemas.SetBackupPolicy wanted = settings.request(connection, volumes);
+        Optional<Confirmation.Action> loss =
+                confirmation.showsAction() ? loss(connection, name, wanted) : Optional.empty();
+        if (confirmation.isDryRun()) {
+            confirmation.change(
+                    connection,
+                    loss.orElse(new Confirmation.Action("set policy " + name, false)),
+                    "PUT",
+                    path(name),
+                    wanted,
+                    _ -> "");
+            return;
+        }
+        loss.ifPresent(confirmation::confirm);
+        JsonNode json = connection.client().change("PUT", path(name), wanted);
+        if (wait.isWanted()) {
+            WaitOption.forBackup(connection, name);
+        } else {
+            connection.print(
+                    json,
+                    () -> BackupText.policy(Views.of(json, BackupSchemas.BackupPolicy.class)));
+        }
+    }
+
+    /** What a change of an existing policy gives up. */
+    private static Optional<Confirmation.Action> loss(
+            Connection connection, String name, BackupSchemas.SetBackupPolicy wanted) {
+        for (var before :
+                Views.of(connection.client().get(PATH), BackupSchemas.BackupPolicy[].class)) {
+            if (before.name().equals(name)) {
+                var after =
+                        Views.of(
+                                connection
+                                        .client()
+                                        .change("PUT", path(name) + "?dryRun=true", wanted),
+                                BackupSchemas.BackupPolicy.class);
+                List<String> removed = new ArrayList<>(before.volumes());
+                removed.removeAll(after.volumes());
+                boolean keepsFewer =
+                        after.keepLast() < before.keepLast()
+                                || after.keepDaily() < before.keepDaily()
+                                || after.keepWeekly() < before.keepWeekly()
+                                || after.keepMonthly() < before.keepMonthly();
+                String what =
+                        "set policy "
+                                + name
+                                + (removed.isEmpty()
+                                        ? ""
+                                        : ", stop backing up " + String.join(", ", removed))
+                                + (keepsFewer ? ", and keep fewer backups after the next one" : "");
+                return Optional.of(new Confirmation.Action(what, keepsFewer))
+                        .filter(_ -> keepsFewer || !removed.isEmpty());
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Command(name = "delete", description = "Delete a policy; its backups are kept.")
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The policy.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("delete policy " + name, false),
+                "DELETE",
+                path(name),
+                null,
+                _ -> "policy " + name + " deleted; its backups stay in the repository\n");
+    }
+}

@@ -1,0 +1,128 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.store.StoreLocation;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.common.PrintableText;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar backup repository}. */
+@Command(
+        name = "repository",
+        description = "Add, list, check and remove the places where backups are stored.")
+final class RepositoryCommand {
+    private static final String PATH = "/v1/backup-repositories";
+
+    static String path(String name) {
+        return PATH + "/" + ApiClient.segment(name);
+    }
+
+    @Command(
+            name = "add",
+            description = {
+                "Create a repository, open an existing one, or change its address or credentials.",
+                "A key file that does not exist is generated. Keep a copy outside the cluster: without it, no backup can be restored after the cluster is lost."
+            })
+    void add(
+            @Mixin Connection connection,
+            @Mixin LocationOptions options,
+            @Parameters(index = "0", paramLabel = "NAME", description = "Its name in this cluster.")
+                    String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "URL",
+                            description =
+                                    "s3://BUCKET/PREFIX, or a directory that every node has mounted.")
+                    String url) {
+        StoreLocation location = options.location(url);
+        boolean isKeyNew = options.generateKeyIfMissing();
+        var request =
+                new BackupSchemas.SetBackupRepository(
+                        url,
+                        location.endpoint(),
+                        location.region(),
+                        location.accessKeyId(),
+                        new String(location.secretAccessKey().reveal(), StandardCharsets.UTF_8),
+                        options.key().reveal(),
+                        location.caCertificates());
+        if (isKeyNew) {
+            connection.warn(
+                    options.keyFile()
+                            + " has a new key. Keep a copy outside the cluster: no backup can be restored without it");
+        }
+        JsonNode json = connection.client().change("PUT", path(name), request);
+        connection.print(
+                json,
+                () -> {
+                    for (BackupSchemas.RepositoryCheck check :
+                            checks(connection.client().get(path(name) + "/check"))) {
+                        if (check.problem() != null) {
+                            connection.warn(
+                                    "node "
+                                            + check.node()
+                                            + ": "
+                                            + PrintableText.escape(check.problem()));
+                        }
+                    }
+                    return "repository " + name + " is ready\n";
+                });
+    }
+
+    private static List<BackupSchemas.RepositoryCheck> checks(JsonNode json) {
+        return List.of(Views.of(json, BackupSchemas.RepositoryCheck[].class));
+    }
+
+    @Command(name = "list", description = "List the repositories.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(
+                json,
+                () ->
+                        BackupText.repositories(
+                                List.of(Views.of(json, BackupSchemas.BackupRepository[].class))));
+    }
+
+    @Command(
+            name = "check",
+            description =
+                    "Check that every node can read and write a repository; exit code 1 if one cannot.")
+    void check(
+            @Mixin Connection connection,
+            @Parameters(paramLabel = "NAME", description = "The repository.") String name) {
+        JsonNode json = connection.client().get(path(name) + "/check");
+        connection.print(json, () -> BackupText.checks(checks(json)));
+        long failed = checks(json).stream().filter(check -> check.problem() != null).count();
+        if (failed > 0) {
+            throw CliException.failed(failed + " nodes cannot use repository " + name);
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Remove a repository from this cluster; its backups are kept.")
+    void remove(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "NAME", description = "The repository.") String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "remove repository "
+                                + name
+                                + "; its backups can then be read only with its key file",
+                        false),
+                "DELETE",
+                path(name),
+                null,
+                _ -> "repository " + name + " removed; its backups stay\n");
+    }
+}

@@ -1,0 +1,186 @@
+package io.ashlar.cli.backup;
+
+import io.ashlar.api.BackupSchemas;
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.text.Progress;
+import io.ashlar.common.PrintableText;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** {@code --wait}: follows work that the cluster does in the background. */
+final class WaitOption {
+    private static final Duration POLL = Duration.ofMillis(300);
+    private static final long HEALTH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    @Option(
+            names = "--wait",
+            description =
+                    "Show the progress, and return when it is complete. An interrupt does not stop it.")
+    private boolean isWanted;
+
+    boolean isWanted() {
+        return isWanted;
+    }
+
+    static void forBackup(Connection connection, String name) {
+        JsonNode json =
+                await(connection, name, policy -> policy.isRequested() || isBackingUp(policy));
+        connection.print(
+                json,
+                () -> BackupText.last(Views.of(json, BackupSchemas.BackupPolicy.class)) + "\n");
+    }
+
+    private static boolean isBackingUp(BackupSchemas.BackupPolicy policy) {
+        return policy.task() != null && !policy.task().kind().equals("VERIFY");
+    }
+
+    static void forVerification(Connection connection, String name) {
+        JsonNode json = await(connection, name, BackupSchemas.BackupPolicy::isVerifying);
+        List<String> damaged = Views.of(json, BackupSchemas.BackupPolicy.class).damaged();
+        connection.print(
+                json,
+                () -> damaged.isEmpty() ? "all backups of policy " + name + " are intact\n" : "");
+        if (!damaged.isEmpty()) {
+            throw CliException.failed(
+                    "these backups are damaged: "
+                            + String.join(", ", damaged)
+                            + "; check the repository's disks");
+        }
+    }
+
+    private static JsonNode await(
+            Connection connection, String name, Predicate<BackupSchemas.BackupPolicy> isBusy) {
+        var bar = new Bar(connection);
+        try {
+            while (true) {
+                JsonNode json = connection.client().get(PolicyCommand.path(name));
+                var policy = Views.of(json, BackupSchemas.BackupPolicy.class);
+                if (!isBusy.test(policy)) {
+                    return json;
+                }
+                if (policy.error() != null) {
+                    throw CliException.failed(
+                            PrintableText.escape(policy.error()) + ". The cluster keeps retrying");
+                }
+                BackupSchemas.BackupTask task = policy.task();
+                if (task != null) {
+                    bar.show(task.doneBytes(), task.totalBytes());
+                }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        } finally {
+            bar.end();
+        }
+    }
+
+    /** Prints new volumes, after they are filled if that is wanted. */
+    void forFills(Connection connection, JsonNode json, Supplier<List<BackupSchemas.Fill>> fills) {
+        if (isWanted) {
+            await(connection, fills.get());
+        }
+        connection.print(
+                json,
+                () ->
+                        fills.get().stream()
+                                .map(fill ->
+                                        "volume "
+                                                + fill.volume()
+                                                + (isWanted
+                                                        ? " is complete"
+                                                        : " can be used now; job "
+                                                                + fill.job()
+                                                                + " fills it from "
+                                                                + PrintableText.escape(
+                                                                        fill.source()))
+                                                + "\n")
+                                .collect(Collectors.joining()));
+    }
+
+    private static void await(Connection connection, List<BackupSchemas.Fill> fills) {
+        var bar = new Bar(connection);
+        long total = fills.stream().mapToLong(BackupSchemas.Fill::bytes).sum();
+        long before = 0;
+        try {
+            for (BackupSchemas.Fill fill : fills) {
+                long checkedNanos = System.nanoTime();
+                for (var job = job(connection, fill);
+                        !job.state().equals("DONE");
+                        job = job(connection, fill)) {
+                    if (job.ended() != null) {
+                        throw CliException.failed(
+                                "volume " + fill.volume() + " is not filled: " + job.note());
+                    }
+                    if (System.nanoTime() - checkedNanos > HEALTH_NANOS) {
+                        checkedNanos = System.nanoTime();
+                        failIfStalled(connection, fill.volume());
+                    }
+                    bar.show(before + fill.bytes() / Math.max(1, job.total()) * job.done(), total);
+                    LockSupport.parkNanos(POLL.toNanos());
+                }
+                before += fill.bytes();
+            }
+        } finally {
+            bar.end();
+        }
+    }
+
+    private static ClusterSchemas.Job job(Connection connection, BackupSchemas.Fill fill) {
+        return connection.client().get("/v1/jobs/" + fill.job(), ClusterSchemas.Job.class);
+    }
+
+    private static void failIfStalled(Connection connection, String volume) {
+        for (var condition :
+                connection
+                        .client()
+                        .get("/v1/health", HealthSchemas.HealthReport.class)
+                        .conditions()) {
+            if (condition.code().equals("RESTORE_STALLED")
+                    && condition.subject().equals("volume/" + volume)) {
+                throw CliException.failed(
+                        PrintableText.escape(condition.message() + "; " + condition.remedy())
+                                + ". The cluster keeps retrying");
+            }
+        }
+    }
+
+    /** A progress bar that starts again when the position goes back. */
+    private static final class Bar {
+        private final Connection connection;
+        private @Nullable Progress progress;
+        private long position;
+        private long total;
+
+        Bar(Connection connection) {
+            this.connection = connection;
+        }
+
+        void show(long done, long of) {
+            if (progress == null || done < position || of != total) {
+                end();
+                progress = new Progress(connection.err(), done, of);
+                position = done;
+                total = of;
+            }
+            progress.at(done, done - position);
+            position = done;
+        }
+
+        void end() {
+            if (progress != null) {
+                progress.end();
+            }
+        }
+    }
+}
