@@ -37,6 +37,23 @@ tests:
       - {eval_time: 13m, alertname: AshlarHealthWarning}
       - {eval_time: 13m, alertname: AshlarHealthCritical}
 
+  - name: a backup that succeeds on its retry raises nothing, and an overdue one an alert
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_control_in_touch{job="ashlar", instance="a"}', values: 1x20}
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="VOLUME_BACKUP_FAILED", severity="warning", subject="policy/a", muted="false"}'
+        values: 1x2 stale
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="VOLUME_BACKUP_OVERDUE", severity="warning", subject="policy/b", muted="false"}'
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: AshlarHealthWarning
+        exp_alerts:
+          - exp_labels: {job: ashlar, code: VOLUME_BACKUP_OVERDUE, severity: warning, subject: policy/b}
+            exp_annotations:
+              summary: 'ashlar: VOLUME_BACKUP_OVERDUE for policy/b'
+              description: "'ashlar health' shows the effect and the remedy."
+
   - name: an isolated node raises nothing, and a lost majority one alert
     interval: 1m
     input_series:

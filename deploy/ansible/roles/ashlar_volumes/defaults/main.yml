@@ -2,3 +2,5 @@
 # docs/ansible.md describes these.
 ashlar_volumes: []
 ashlar_initiators: []
+ashlar_backup_repositories: []
+ashlar_backup_policies: []

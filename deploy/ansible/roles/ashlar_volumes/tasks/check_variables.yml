@@ -1,9 +1,10 @@
 ---
 # Runs on the controller, and connects to no server.
-- name: Check the declared volumes and initiators
+- name: Check the declared volumes, initiators and backups
   ansible.builtin.assert:
     that: problems | length == 0
     fail_msg: "{{ problems }}"
     quiet: true
   vars:
-    problems: "{{ lookup('template', role_path + '/templates/variable_problems.j2').splitlines() | map('trim') | select | list }}"
+    texts: "{{ query('template', role_path + '/templates/variable_problems.j2', role_path + '/templates/backup_problems.j2') }}"
+    problems: "{{ (texts | join).splitlines() | map('trim') | select | list }}"

@@ -32,3 +32,18 @@
         loop_var: index
       vars:
         initiator: "{{ ashlar_initiators[index] }}"
+
+    - name: Apply the backup repositories
+      ansible.builtin.include_tasks: backup_repository.yml
+      loop: "{{ range(ashlar_backup_repositories | length) | list }}"
+      loop_control:
+        loop_var: index
+      vars:
+        repository: "{{ ashlar_backup_repositories[index] }}"
+
+    - name: Apply the backup policies
+      ansible.builtin.include_tasks: backup_policy.yml
+      loop: "{{ ashlar_backup_policies }}"
+      loop_control:
+        loop_var: policy
+        label: "{{ policy.name }}"

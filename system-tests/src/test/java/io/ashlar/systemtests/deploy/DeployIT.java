@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.QemuImg;
+import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.deploy.Servers.Server;
 import io.ashlar.systemtests.iscsi.SessionOptions;
 import io.ashlar.systemtests.load.LoadPlan;
@@ -19,6 +20,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -187,6 +189,40 @@ final class DeployIT {
     void aSecondRunChangesNothing() throws Exception {
         assertThat(Ansible.changes(ansible.play("install.yml").orThrow())).isZero();
         assertThat(Ansible.changes(ansible.play("install.yml", "--check").orThrow())).isZero();
+    }
+
+    /** The directory is not shared, so only the first node can run the backup. */
+    @Test
+    @Order(4)
+    void declaredBackupsAreMadeAndASecondRunChangesNothing() throws Exception {
+        ssh(NODES.getFirst(), "install -d -o ashlar /srv/backups");
+        Path key = SERVERS.directory().resolve("backups.key");
+        String declarations =
+                """
+                {"ashlar_backup_repositories": [{"name": "nas", "url": "/srv/backups", "key_file": "%s"}],
+                 "ashlar_backup_policies": [{"name": "nightly", "repository": "nas", "volumes": ["load", "image"],
+                   "every": "1d", "at": "2h", "keep_daily": 14, "rate": "50MiB", "verify_every": 0}]}
+                """
+                        .formatted(key);
+        String[] arguments = {"--tags", "volumes", "-vvv", "--diff", "-e", declarations};
+
+        Program.Result play = ansible.play("install.yml", arguments).orThrow();
+        assertThat(play.output() + play.errors())
+                .doesNotContain(Files.readString(key).strip().replaceFirst("(?s).*:", ""));
+        assertThat(Ansible.changes(ansible.play("install.yml", arguments).orThrow())).isZero();
+
+        Waiting.until(
+                "the first backup exists",
+                Duration.ofMinutes(2),
+                () -> ashlar("backup list nas").size() == 1);
+        JsonNode policy = ashlar("backup status nightly");
+        assertThat(
+                        Stream.of("atSeconds", "keepDaily", "bytesPerSecond", "verifySeconds")
+                                .map(field -> policy.path(field).asInt()))
+                .containsExactly(7200, 14, 50 << 20, 0);
+        ssh(
+                NODES.getFirst(),
+                "ashlar backup policy delete nightly && ashlar backup repository remove nas");
     }
 
     @Test

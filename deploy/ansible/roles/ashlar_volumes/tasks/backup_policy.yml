@@ -1,0 +1,19 @@
+---
+- name: Look up policy {{ policy.name }}
+  ansible.builtin.uri:
+    url: "{{ ashlar_volumes_api }}/backup-policies/{{ policy.name | string | urlencode }}"
+    status_code: [200, 404]
+  register: ashlar_volumes_found
+  check_mode: false
+
+- name: Create or change the policy
+  vars:
+    wanted: "{{ lookup('ansible.builtin.template', 'backup_policy.json.j2', convert_data=false) | from_json }}"
+    present: "{{ ashlar_volumes_found.json | combine({'volumes': ashlar_volumes_found.json.volumes | default([]) | sort}) }}"
+    request:
+      what: Set backup policy {{ policy.name }}
+      method: PUT
+      url: "{{ ashlar_volumes_found.url }}"
+      body: "{{ wanted }}"
+  ansible.builtin.include_tasks: request.yml
+  when: present | combine(wanted) != present
