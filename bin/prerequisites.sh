@@ -92,6 +92,10 @@ check_prerequisites() {
     mapfile -t missing < <(missing_packages)
     UNMET_TAGS=("${missing[@]/#/needs.}")
     [ "$(id -u)" = 0 ] || UNMET_TAGS+=(needs.root)
+    # bin/s3-server installs its server with it.
+    if [[ " ${SUITES[*]} " = *" backup "* && ! -x target/seaweedfs/bin/weed ]] && ! command -v micromamba > /dev/null; then
+        UNMET_TAGS+=(needs.micromamba)
+    fi
     if [ "${CI:-}" = true ] && [ ${#UNMET_TAGS[@]} != 0 ]; then
         die "CI=true allows no skipped tests, but these are missing: ${UNMET_TAGS[*]#needs.}"
     fi

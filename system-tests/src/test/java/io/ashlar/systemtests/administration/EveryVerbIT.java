@@ -58,6 +58,7 @@ final class EveryVerbIT {
                 Verbs verbs = new Verbs(cluster);
                 volumes(verbs);
                 copies(cluster, verbs);
+                backups(cluster, verbs);
                 hosts(cluster, verbs);
                 questionsAndRepeats(cluster, verbs);
                 theCluster(cluster, verbs);
@@ -83,6 +84,33 @@ final class EveryVerbIT {
         assertThat(verbs.run("project list")).hasSize(1);
         verbs.run("project remove-host", "acme", HOST);
         verbs.run("project delete", "acme");
+    }
+
+    private static void backups(DevCluster cluster, Verbs verbs) throws Exception {
+        String repository =
+                Files.createDirectory(cluster.directory().resolve("backups")).toString();
+        String key = cluster.directory().resolve("backups.key").toString();
+        verbs.run("backup repository add", "nas", repository, "--key-file", key);
+        assertThat(verbs.run("backup repository list")).hasSize(1);
+        assertThat(verbs.run("backup repository check", "nas")).hasSize(DevCluster.NODES);
+        verbs.run("volume create", "kept", "--size", "1MiB");
+        verbs.run("backup policy set", "daily", "kept", "--repository", "nas", "--wait");
+        verbs.run("backup run", "daily", "--wait");
+        verbs.run("backup verify", "daily", "--wait");
+        assertThat(verbs.run("backup status", "daily").path("verified").isString()).isTrue();
+        verbs.run("backup policy delete", "daily");
+        assertThat(verbs.run("backup list", "nas")).hasSize(2);
+        verbs.run("backup restore", "nas", "daily", "--as", "again", "--wait");
+        verbs.run("backup repository remove", "nas");
+        Waiting.until(
+                "the policy's snapshot is deleted",
+                TIMEOUT,
+                () -> verbs.run("snapshot list", "kept").isEmpty());
+        verbs.run("volume delete", "kept", "--now", "--yes");
+        verbs.run("volume delete", "again", "--now", "--yes");
+        // BackupIT and FillingVolumeIT run these, with their servers.
+        verbs.note("backup extract");
+        verbs.note("volume live-import");
     }
 
     private static void upgrade(Verbs verbs) throws Exception {

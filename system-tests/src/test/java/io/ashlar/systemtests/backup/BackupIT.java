@@ -1,0 +1,320 @@
+package io.ashlar.systemtests.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.cluster.WithCluster;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+@Tag("backup")
+@Tag("needs.qemu-utils")
+@Tag("needs.qemu-block-extra")
+@Tag("needs.micromamba")
+@ExtendWith(WithCluster.class)
+final class BackupIT {
+    private static final Path HOME = Path.of(System.getProperty("ashlar.home"));
+    private static final int PORTS = Integer.getInteger("ashlar.portOffset", 0);
+    private static final int MIB = 1 << 20;
+    private static final long GIB = 1L << 30;
+
+    @TempDir private static Path server;
+    private static S3Server s3;
+
+    @TempDir private Path files;
+    private Shell shell;
+
+    @BeforeAll
+    static void startServer() throws Exception {
+        s3 = new S3Server(server, PORTS + 8600);
+    }
+
+    @AfterAll
+    static void stopServer() throws Exception {
+        s3.close();
+    }
+
+    @BeforeEach
+    void openShell(DevCluster cluster) {
+        shell = new Shell(cluster, files, s3);
+    }
+
+    @AfterEach
+    void deletePolicies(DevCluster cluster) throws Exception {
+        for (JsonNode policy : cluster.api(1).get("/v1/backup-policies")) {
+            cluster.api(1)
+                    .change("DELETE", "/v1/backup-policies/" + policy.path("name").asString(), "");
+        }
+        Waiting.until(
+                "the policies' snapshots are deleted",
+                MirroredVolume.TIMEOUT,
+                () -> cluster.api(1).get("/v1/snapshots").isEmpty());
+    }
+
+    @Test
+    void theManualsCommandsRunAsPrinted(DevCluster cluster) throws Exception {
+        MirroredVolume db = MirroredVolume.create(cluster, files, "db", 64 * MIB);
+        MirroredVolume.create(cluster, files, "logs", 16 * MIB);
+        db.writeRandom(MIB, 3 * MIB);
+        List<String> commands =
+                Files.readAllLines(HOME.resolve("docs/backups.md")).stream()
+                        .filter(line -> line.startsWith("    ashlar "))
+                        .toList();
+
+        shell.run(commands.get(0));
+        shell.run(commands.get(1));
+        assertThat(cluster.api(1).get("/v1/backup-repositories/offsite/backups")).hasSize(1);
+        for (String command : commands.subList(2, commands.size())) {
+            shell.run(command);
+        }
+
+        MirroredVolume.of(cluster, "db.restored", db.file()).assertEqual();
+        MirroredVolume.assertEqual(files.resolve("db.img").toString(), db.file());
+        assertThat(Files.getPosixFilePermissions(files.resolve("offsite.key"))).hasSize(2);
+        assertNoSecrets(
+                cluster,
+                Files.readString(files.resolve("offsite.key")).strip().replaceFirst("(?s).*:", ""));
+    }
+
+    private void assertNoSecrets(DevCluster cluster, String key) throws Exception {
+        shell.run("ashlar support-bundle bundle.zip");
+        StringBuilder text = new StringBuilder(cluster.api(1).get("/v1/audit").toString());
+        try (ZipFile bundle = new ZipFile(files.resolve("bundle.zip").toFile())) {
+            for (ZipEntry entry : Collections.list(bundle.entries())) {
+                text.append(
+                        new String(
+                                bundle.getInputStream(entry).readAllBytes(),
+                                StandardCharsets.UTF_8));
+            }
+        }
+        assertThat(text.indexOf("backup-repositories/offsite")).isPositive();
+        assertThat(List.of(text.indexOf(key), text.indexOf(S3Server.SECRET))).containsOnly(-1);
+        assertThat(
+                        Program.run(
+                                        MirroredVolume.TIMEOUT,
+                                        "grep",
+                                        "-rlF",
+                                        "--exclude-dir=data*",
+                                        "-e",
+                                        key,
+                                        "-e",
+                                        S3Server.SECRET,
+                                        cluster.directory().toString())
+                                .output())
+                .isEmpty();
+    }
+
+    @Test
+    void theThirdIncrementalRestoresOnANewClusterFromHttpsAndFromADirectory(DevCluster cluster)
+            throws Exception {
+        MirroredVolume big = MirroredVolume.create(cluster, files, "big", 2 * GIB, "--encrypted");
+        MirroredVolume small = MirroredVolume.create(cluster, files, "small", 8 * MIB + 4096);
+        String overHttps =
+                "ashlar backup repository add tls s3://backups/tls --key-file tls.key --endpoint "
+                        + s3.httpsUrl();
+        String inDirectory =
+                "ashlar backup repository add nas "
+                        + Files.createDirectory(files.resolve("nas"))
+                        + " --key-file nas.key";
+        assertThat(shell.tryTo(overHttps).errors()).contains("CA certificate");
+        overHttps += " --ca-file " + s3.certificate();
+        shell.run(overHttps + " && " + inDirectory);
+
+        big.writeRandom(GIB - 20 * MIB, 48 * MIB);
+        small.writeRandom(7 * MIB, MIB + 4096);
+        shell.run(
+                "for r in tls nas; do ashlar backup policy set $r big,small --repository $r --every 0 --wait || exit; done");
+        for (int run = 1; run <= 3; run++) {
+            big.writeRandom(GIB - run * 512L, 8192);
+            big.run("write -z -u " + (GIB + run * MIB) + " 192k");
+            small.writeRandom(run * 100L * 512, 512);
+            shell.run("ashlar backup run tls --wait && ashlar backup run nas --wait");
+            assertThat(shell.policy("tls").at("/last/storedBytes").asLong()).isLessThan(MIB);
+        }
+        Waiting.until(
+                "each policy keeps one snapshot",
+                MirroredVolume.TIMEOUT,
+                () -> cluster.api(1).get("/v1/snapshots?volume=big").size() == 2);
+
+        DevCluster other =
+                new DevCluster(
+                        HOME,
+                        files.resolve("other"),
+                        PORTS + 340,
+                        List.of("--heap", "512m"),
+                        Map.of());
+        try (other) {
+            other.start();
+            Shell elsewhere = new Shell(other, files, s3);
+            assertThat(elsewhere.tryTo(inDirectory.replace("nas.key", "tls.key")).errors())
+                    .contains("has another key");
+            elsewhere.run(overHttps + " --access-key-id reader && " + inDirectory);
+            for (String source : List.of("tls", "nas")) {
+                elsewhere.run(
+                        "ashlar backup restore %s %s --suffix .%s --wait"
+                                .formatted(source, source, source));
+                elsewhere.run("ashlar backup repository remove " + source);
+                MirroredVolume.of(other, "big." + source, big.file()).assertEqual();
+                MirroredVolume.of(other, "small." + source, small.file()).assertEqual();
+            }
+            assertThat(other.api(1).volume("big.tls").path("encrypted").asBoolean()).isTrue();
+            other.assertReplicasEqual();
+        }
+    }
+
+    @Test
+    void anotherNodeResumesABackupWhoseWorkerIsKilled(DevCluster cluster) throws Exception {
+        MirroredVolume volume = MirroredVolume.create(cluster, files, "resumed", 2 * GIB);
+        volume.run("write -P 7 0 300M");
+        volume.writeRandom(GIB, 8 * MIB);
+        shell.run(
+                "ashlar backup repository add resumed s3://backups/resumed --endpoint $S3_URL --key-file key");
+        shell.run("ashlar backup policy set resumed resumed --repository resumed --rate 128KiB");
+        Waiting.until(
+                "the second GiB is being uploaded",
+                MirroredVolume.TIMEOUT,
+                () -> shell.policy("resumed").at("/task/doneBytes").asLong(0) >= 300 * MIB);
+
+        int worker = shell.policy("resumed").at("/task/node").asInt();
+        cluster.killAtOnce(worker);
+        int survivor = worker % DevCluster.NODES + 1;
+        Waiting.until(
+                "another node has the task",
+                MirroredVolume.TIMEOUT,
+                () ->
+                        cluster.ashlar(survivor, "backup", "status")
+                                .output()
+                                .matches("(?s).*backing up on node [^" + worker + "].*"));
+        cluster.ashlar(survivor, "backup", "policy", "set", "resumed", "--rate", "0", "--wait")
+                .orThrow();
+        cluster.startNode(worker);
+        cluster.awaitHealthy();
+
+        assertThat(shell.policy("resumed").at("/last/readBytes").asLong())
+                .isBetween(308L * MIB, 320L * MIB);
+        shell.run(
+                "ashlar backup extract s3://backups/resumed resumed out.img --endpoint $S3_URL --key-file key");
+        MirroredVolume.assertEqual(files.resolve("out.img").toString(), volume.file());
+    }
+
+    @Test
+    void aHungServerStallsOnlyWhatNeedsIt(DevCluster cluster) throws Exception {
+        MirroredVolume volume = MirroredVolume.create(cluster, files, "live", 32 * MIB);
+        volume.writeRandom(0, 4 * MIB);
+        shell.run(
+                "ashlar backup repository add hung s3://backups/hung --endpoint $S3_URL --key-file key");
+        shell.run(
+                "ashlar backup repository add local "
+                        + Files.createDirectory(files.resolve("local"))
+                        + " --key-file key");
+        shell.run("ashlar backup policy set hung live --repository hung --wait");
+
+        s3.signal("STOP");
+        try {
+            shell.run("ashlar backup run hung");
+            volume.writeRandom(MIB, 8 * MIB);
+            volume.assertEqual();
+            shell.run("ashlar backup policy set local live --repository local --wait");
+            assertThat(shell.tryTo("ashlar backup list hung").errors())
+                    .contains("does not answer in time");
+        } finally {
+            s3.signal("CONT");
+        }
+
+        shell.run("ashlar backup run hung --wait");
+        assertThat(cluster.api(1).get("/v1/backup-repositories/hung/backups")).hasSize(3);
+    }
+
+    @Test
+    void anUnmountedDirectoryIsReportedAndACorruptPackIsHealed(DevCluster cluster)
+            throws Exception {
+        MirroredVolume volume = MirroredVolume.create(cluster, files, "healed", 32 * MIB);
+        volume.writeRandom(0, 8 * MIB);
+        Path mount = Files.createDirectory(files.resolve("mount"));
+        shell.run("ashlar backup repository add mount " + mount + " --key-file key");
+        shell.run("ashlar backup policy set healed healed --repository mount --wait");
+
+        shell.run("mv mount away && mkdir mount");
+        assertThat(shell.tryTo("ashlar backup run healed --wait").errors()).contains("mounted");
+        assertThat(shell.tryTo("ashlar backup repository check mount").exitCode()).isEqualTo(1);
+        shell.awaitCondition("VOLUME_BACKUP_FAILED", true);
+        assertThat(mount).isEmptyDirectory();
+        shell.run("rmdir mount && mv away mount");
+        shell.awaitCondition("VOLUME_BACKUP_FAILED", false);
+
+        shell.run("ashlar backup verify healed --wait");
+        shell.run(
+                "printf rot | dd of=$(ls -S mount/series/*/packs/* | head -1) bs=1 seek=3000000 conv=notrunc");
+        assertThat(shell.tryTo("ashlar backup verify healed --wait").errors())
+                .contains("these backups are damaged");
+        shell.awaitCondition("VOLUME_BACKUP_DAMAGED", true);
+        String damaged = shell.policy("healed").at("/damaged/0").asString();
+        assertThat(
+                        shell.tryTo(
+                                        "ashlar backup restore mount "
+                                                + damaged
+                                                + " --as rotten --wait")
+                                .errors())
+                .contains("are lost", "overwrite or discard");
+
+        MirroredVolume rotten =
+                MirroredVolume.of(
+                        cluster, "rotten", Files.copy(volume.file(), files.resolve("rotten.raw")));
+        assertThatThrownBy(rotten::assertEqual).hasMessageContaining("Input/output error");
+        rotten.run("write -z -u 2M 2M");
+        shell.awaitCondition("RESTORE_STALLED", false);
+        rotten.assertEqual();
+        shell.run("ashlar backup restore mount healed --as intact --wait");
+        MirroredVolume.of(cluster, "intact", volume.file()).assertEqual();
+    }
+
+    @Test
+    void backupsAreFoundAmongMoreObjectsThanOnePageHas(DevCluster cluster) throws Exception {
+        MirroredVolume.create(cluster, files, "paged", MIB);
+        shell.run(
+                "ashlar backup repository add paged s3://backups/paged --endpoint $S3_URL --key-file key");
+        shell.run("ashlar backup policy set paged paged --repository paged --wait");
+        s3.put(
+                        "backups/paged/series/"
+                                + shell.policy("paged").path("series").asString()
+                                + "/manifests/.[0001-1100]",
+                        "--data-binary",
+                        "x")
+                .orThrow();
+
+        assertThat(cluster.api(1).get("/v1/backup-repositories/paged/backups")).hasSize(1);
+    }
+
+    @Test
+    void wrongCredentialsAndBucketsAreRefusedWithTheirRemedies() throws Exception {
+        String add = "ashlar backup repository add wrong --endpoint $S3_URL --key-file key ";
+
+        assertThat(
+                        shell.tryTo("AWS_SECRET_ACCESS_KEY=other " + add + "s3://backups/wrong")
+                                .errors())
+                .contains("correct the credentials");
+        assertThat(shell.tryTo(add + "s3://backups/wrong --access-key-id reader").errors())
+                .contains("allow the access key");
+        assertThat(shell.tryTo(add + "s3://nothing/here --access-key-id reader").errors())
+                .contains("create the bucket");
+        assertThat(shell.run("ashlar backup repository list")).doesNotContain("wrong");
+    }
+}
