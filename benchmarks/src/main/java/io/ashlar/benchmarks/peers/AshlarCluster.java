@@ -328,7 +328,7 @@ final class AshlarCluster {
         return sum;
     }
 
-    private JsonNode request(String method, String path, Map<String, Object> body) {
+    JsonNode request(String method, String path, Map<String, Object> body) {
         return JsonMapper.shared().readTree(send(1, method, path, body));
     }
 

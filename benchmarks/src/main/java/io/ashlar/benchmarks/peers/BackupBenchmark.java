@@ -1,0 +1,293 @@
+package io.ashlar.benchmarks.peers;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** Backs up and restores volumes of incompressible data, with the S3 server on the same machine. */
+@Command(
+        name = "bin/test bench backup",
+        description = "Prints the rates and peak memory of backups and restores.",
+        mixinStandardHelpOptions = true)
+final class BackupBenchmark implements Runnable {
+    private static final int S3_PORT = 20_600;
+    private static final String SECRET = "benchmark-secret";
+    private static final Duration LIMIT = Duration.ofMinutes(30);
+    private static final int CHANGES = 1024;
+    private static final int WARM_UP_MEBIBYTES = 1024;
+
+    @Option(names = "--gibibytes", split = ",", description = "The volumes' sizes; default: 1,10.")
+    private List<Integer> sizes = List.of(1, 10);
+
+    public static void main(String[] arguments) {
+        System.exit(Programs.run(new BackupBenchmark(), arguments));
+    }
+
+    @Override
+    public void run() {
+        Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
+        for (int gibibytes : sizes) {
+            try (Workplace place = new Workplace(home)) {
+                Path data = place.directory().resolve("s3");
+                place.start(
+                        "s3",
+                        List.of(
+                                "env",
+                                "AWS_SECRET_ACCESS_KEY=" + SECRET,
+                                home + "/bin/s3-server",
+                                data.toString(),
+                                Integer.toString(S3_PORT)));
+                var run = new Run(place, new AshlarCluster(place, 1));
+                Workplace.await(
+                        "the S3 server is ready",
+                        LIMIT,
+                        () -> Files.exists(data.resolve("ready")),
+                        () -> place.said("s3"));
+                run.addRepository();
+                run.measure("warm-up", WARM_UP_MEBIBYTES);
+                System.out.println(gibibytes + " GiB, " + SourceTree.version(place, home));
+                run.measure("measured", gibibytes << 10).forEach(System.out::println);
+            }
+        }
+    }
+
+    private record Run(Workplace place, AshlarCluster cluster) {
+        void addRepository() {
+            String key = "ashlar-backup-key-1:" + "0".repeat(64);
+            cluster.request(
+                    "PUT",
+                    "/v1/backup-repositories/s3",
+                    Map.of(
+                            "url",
+                            "s3://backups/bench",
+                            "endpoint",
+                            "http://127.0.0.1:" + S3_PORT,
+                            "accessKeyId",
+                            "writer",
+                            "secretAccessKey",
+                            SECRET,
+                            "keySecret",
+                            key));
+        }
+
+        List<String> measure(String name, int mebibytes) {
+            String policy = "/v1/backup-policies/" + name;
+            List<String> rows = new ArrayList<>();
+            cluster.create(name, mebibytes, Map.of());
+            Store volume = cluster.volume(name);
+            Path image = place.directory().resolve("image");
+            place.run(
+                    LIMIT,
+                    List.of(
+                            "sh",
+                            "-c",
+                            "openssl enc -aes-128-ctr -K 0 -iv 0 < /dev/zero | head -c $1M > $0",
+                            image.toString(),
+                            Integer.toString(mebibytes)));
+            rows.add(
+                    row(
+                            "write from a host (qemu-img)",
+                            mebibytes,
+                            volume,
+                            () ->
+                                    qemuImg(
+                                            "convert",
+                                            "-n",
+                                            "-W",
+                                            "-f",
+                                            "raw",
+                                            "-O",
+                                            "raw",
+                                            image.toString(),
+                                            url(volume))));
+            place.run(LIMIT, List.of("rm", image.toString()));
+
+            cluster.evictPageCache();
+            rows.add(
+                    row(
+                            "full backup",
+                            mebibytes,
+                            volume,
+                            () -> {
+                                cluster.request(
+                                        "PUT",
+                                        policy,
+                                        Map.of(
+                                                "repository",
+                                                "s3",
+                                                "volumes",
+                                                List.of(name),
+                                                "everySeconds",
+                                                0));
+                                awaitIdle(policy);
+                            }));
+            qemuImg(
+                    "bench",
+                    "-w",
+                    "--pattern",
+                    "7",
+                    "-f",
+                    "raw",
+                    "-c",
+                    Integer.toString(CHANGES),
+                    "-d",
+                    "8",
+                    "-s",
+                    "4k",
+                    "-S",
+                    (mebibytes * 1024 / CHANGES) + "k",
+                    url(volume));
+            rows.add(
+                    row(
+                            "incremental, " + CHANGES + " scattered blocks",
+                            0,
+                            volume,
+                            () -> {
+                                cluster.request("POST", policy + "/run", Map.of());
+                                awaitIdle(policy);
+                            }));
+            rows.add(
+                    row(
+                            "verification",
+                            mebibytes,
+                            volume,
+                            () -> {
+                                cluster.request("POST", policy + "/verify", Map.of());
+                                awaitIdle(policy);
+                            }));
+
+            cluster.request("DELETE", policy, Map.of());
+            Workplace.await(
+                    "the snapshots are deleted",
+                    LIMIT,
+                    () -> cluster.request("GET", "/v1/snapshots", Map.of()).isEmpty(),
+                    () -> "");
+            cluster.request("DELETE", "/v1/volumes/" + name + "?now=true", Map.of());
+            Workplace.sleep(Duration.ofSeconds(10));
+            rows.addAll(restore(name, mebibytes, volume));
+            return rows;
+        }
+
+        private List<String> restore(String name, int mebibytes, Store volume) {
+            List<String> rows = new ArrayList<>();
+            rows.add(
+                    row(
+                            "restore, until it is complete",
+                            mebibytes,
+                            volume,
+                            () -> {
+                                rows.add(
+                                        row(
+                                                "restore, until the first read",
+                                                0,
+                                                volume,
+                                                () -> {
+                                                    cluster.request(
+                                                            "POST",
+                                                            "/v1/restores",
+                                                            Map.of(
+                                                                    "repository",
+                                                                    "s3",
+                                                                    "backup",
+                                                                    name));
+                                                    cluster.request(
+                                                            "PUT",
+                                                            "/v1/volumes/" + name + "/any-host",
+                                                            Map.of());
+                                                    place.run(
+                                                            LIMIT,
+                                                            List.of(
+                                                                    "qemu-io",
+                                                                    "-r",
+                                                                    "-f",
+                                                                    "raw",
+                                                                    "-c",
+                                                                    "read -P 7 "
+                                                                            + mebibytes / 2
+                                                                            + "M 4k",
+                                                                    url(volume)));
+                                                }));
+                                Workplace.await(
+                                        "the volume is filled",
+                                        LIMIT,
+                                        () ->
+                                                cluster.request("GET", "/v1/restores", Map.of())
+                                                        .isEmpty(),
+                                        () -> "");
+                            }));
+            return rows;
+        }
+
+        private static String url(Store volume) {
+            Lun lun = volume.lun();
+            return "iscsi://%s:%s/%s/%s"
+                    .formatted(lun.address(), lun.port(), lun.target(), lun.number());
+        }
+
+        private void qemuImg(String... arguments) {
+            place.run(LIMIT, Stream.concat(Stream.of("qemu-img"), Stream.of(arguments)).toList());
+        }
+
+        private void awaitIdle(String path) {
+            Workplace.await(
+                    "the policy is idle",
+                    LIMIT,
+                    () -> {
+                        JsonNode policy = cluster.request("GET", path, Map.of());
+                        if (policy.hasNonNull("error")) {
+                            throw new BenchmarkException(policy.path("error").asString());
+                        }
+                        return !policy.path("isRequested").asBoolean()
+                                && !policy.path("isVerifying").asBoolean()
+                                && !policy.hasNonNull("task");
+                    },
+                    () -> "");
+        }
+
+        /** Times the work, and reports the highest resident set of any node since it began. */
+        private String row(String what, int mebibytes, Store volume, Runnable work) {
+            List<Path> nodes =
+                    volume.processes().stream()
+                            .map(pid -> Path.of("/proc", pid.toString()))
+                            .toList();
+            try {
+                for (Path node : nodes) {
+                    Files.writeString(node.resolve("clear_refs"), "5");
+                }
+                long begun = System.nanoTime();
+                work.run();
+                double seconds = (System.nanoTime() - begun) / 1e9;
+                long peak = 0;
+                for (Path node : nodes) {
+                    String status = Files.readString(node.resolve("status"));
+                    peak =
+                            Math.max(
+                                    peak,
+                                    Long.parseLong(
+                                                    status.replaceFirst(
+                                                            "(?s).*VmHWM:\\s*(\\d+).*", "$1"))
+                                            >> 10);
+                }
+                String rate = mebibytes == 0 ? "" : Math.round(mebibytes / seconds) + " MiB/s";
+                return String.format(
+                        Locale.ROOT,
+                        "%-36s %7.1f s %10s %6d MiB resident",
+                        what,
+                        seconds,
+                        rate,
+                        peak);
+            } catch (IOException e) {
+                throw new BenchmarkException("a node has ended: " + e.getMessage());
+            }
+        }
+    }
+}
