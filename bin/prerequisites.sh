@@ -11,7 +11,7 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # Packages that one suite needs. They are installed only for that suite, and for a test that is
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
-    [lint]="npm libperl-critic-perl"
+    [lint]="npm libperl-critic-perl flake8 mypy"
     [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="chromium-driver prometheus"
 )
