@@ -1,0 +1,97 @@
+package io.ashlar.systemtests.openstack;
+
+import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Program;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A development cluster with TLS and tokens. */
+final class SecureCluster implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Path home;
+    private final DevCluster.Site site;
+    private final DevCluster nodes;
+
+    SecureCluster(Path home, Path directory, DevCluster.Site site) {
+        this.home = home;
+        this.site = site;
+        this.nodes = new DevCluster(home, directory, site, 0, List.of(), Map.of());
+    }
+
+    void start() throws IOException, InterruptedException {
+        nodes.dev(
+                "--detach",
+                "--secure",
+                "--address=" + address(1),
+                "--heap=512m",
+                "--devices=" + DevCluster.DEVICES,
+                "--event-loops=" + DevCluster.EVENT_LOOPS);
+    }
+
+    String address(int node) {
+        return site.address(node);
+    }
+
+    Path caFile() {
+        return nodes.directory().resolve("node1/tls/ca.crt");
+    }
+
+    void kill(int node) throws IOException, InterruptedException {
+        nodes.killNode(node);
+    }
+
+    /** Runs an {@code ashlar} command line without quoting as an admin; returns its output. */
+    String run(String commandLine) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(commandLine.split(" +")));
+        command.set(0, home.resolve("bin/ashlar").toString());
+        Map<String, String> environment =
+                Map.of("ASHLAR_NO_BUILD", "1", "ASHLAR_LOGIN", login().toString());
+        return Program.run(TIMEOUT, environment, command).orThrow().output().strip();
+    }
+
+    String adminToken() {
+        return JsonMapper.shared().readTree(login()).path("token").asString();
+    }
+
+    private Path login() {
+        return nodes.directory().resolve("login.json");
+    }
+
+    JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
+        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+        trusted.load(null, null);
+        try (InputStream ca = Files.newInputStream(caFile())) {
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
+        }
+        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(trusted);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(null, trust.getTrustManagers(), null);
+        return new JsonApi(
+                HttpClient.newBuilder().sslContext(tls).build(),
+                nodes.apiUrl(node).replace("http:", "https:") + "/v1",
+                List.of("Authorization", "Bearer " + token));
+    }
+
+    /** Keeps the nodes' logs beside the cluster's directory, and deletes the rest. */
+    @Override
+    public void close() throws IOException, InterruptedException {
+        nodes.keepLogs(nodes.directory().getParent());
+        nodes.destroy();
+    }
+}
