@@ -36,6 +36,9 @@ final class Registers {
     private int configuration;
     private int status;
 
+    /** Counts enables, resets and shutdowns. Only the latest may report that it is complete. */
+    private long transitions;
+
     Registers(Controller controller, int queueEntriesMax) {
         this.controller = controller;
         this.queueEntriesMax = queueEntriesMax;
@@ -72,19 +75,33 @@ final class Registers {
         boolean wasEnabled = (configuration & ENABLE) != 0;
         boolean isShuttingDown = (value & SHUTDOWN) != 0 && (configuration & SHUTDOWN) == 0;
         configuration = value;
-        if (isShuttingDown) {
-            status = (status & READY) | SHUTDOWN_OCCURS;
-            controller.endIoQueues(
-                    "controller is shut down", () -> status = (status & READY) | SHUTDOWN_COMPLETE);
-        } else if (isEnabling && !wasEnabled) {
-            status = READY;
-        } else if (!isEnabling && wasEnabled) {
+        if (wasEnabled && !isEnabling) {
             controller.events().reset();
             controller.features().reset();
             controller.reservationNotices().reset();
-            // stays ready until earlier commands can no longer take effect
-            controller.endIoQueues("controller is reset", () -> status &= ~READY);
+        }
+        if (isShuttingDown) {
+            int ready = isEnabling ? status & READY : 0;
+            endQueues("controller is shut down", SHUTDOWN_OCCURS, ready | SHUTDOWN_COMPLETE);
+        } else if (isEnabling && !wasEnabled) {
+            transitions++;
+            status = READY;
+        } else if (!isEnabling && wasEnabled) {
+            endQueues("controller is reset", 0, 0);
         }
         command.succeed();
+    }
+
+    /** The controller stays ready until earlier commands can no longer take effect. */
+    private void endQueues(String reason, int shutdownStatus, int finalStatus) {
+        long transition = ++transitions;
+        status = (status & READY) | shutdownStatus;
+        controller.endIoQueues(
+                reason,
+                () -> {
+                    if (transition == transitions) {
+                        status = finalStatus;
+                    }
+                });
     }
 }
