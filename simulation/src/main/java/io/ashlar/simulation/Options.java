@@ -10,6 +10,7 @@ import io.ashlar.simulation.world.SimDisk;
 import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -324,7 +325,9 @@ public record Options(
         boolean keepsMarks = ReplicationProgram.settings(seed).logEntriesMax() > 1_000;
         int volumes = random.chance(0.7) ? 1 : 2;
         int hosts = 1 + random.nextInt(2);
-        HostStyle style = random.pick(List.of(HostStyle.values()));
+        // RDMA has its own scenario: a longer list would change what the saved seeds replay.
+        HostStyle style =
+                random.pick(List.copyOf(EnumSet.complementOf(EnumSet.of(HostStyle.NVME_RDMA))));
         return new Load(
                 volumes,
                 hosts,

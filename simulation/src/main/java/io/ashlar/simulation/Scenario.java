@@ -327,6 +327,8 @@ public enum Scenario {
     IMPATIENT_HOSTS(drawn -> impatient(drawn, HostStyle.NVME)),
     /** As above, with Linux's behavior: it answers pings on the admin queue. */
     IMPATIENT_LINUX(drawn -> impatient(drawn, HostStyle.NVME_WITH_EVENTS)),
+    /** The same over RDMA. */
+    IMPATIENT_RDMA(drawn -> impatient(drawn, HostStyle.NVME_RDMA)),
     /** As above, over iSCSI. */
     IMPATIENT_MULTIPATH(drawn -> impatient(drawn, HostStyle.MULTIPATH)),
     /** As above, through the production iSCSI sessions. */

@@ -29,7 +29,11 @@ final class FenceSchedule {
         ISCSI,
         /** Drops its send buffer when it gives a path up, but not what has left it; has no ping. */
         NVME,
-        /** One host of each kind. */
+        /**
+         * The same, but a poll takes all commands, which may then wait before they are submitted.
+         */
+        RDMA,
+        /** One iSCSI host and one NVMe/TCP host. */
         BOTH
     }
 
@@ -132,12 +136,37 @@ final class FenceSchedule {
             if (isClosedByTarget || connection == null) {
                 return;
             }
+            if (kind == Kind.RDMA) {
+                poll();
+                return;
+            }
             Bytes bytes = queue.poll();
             if (bytes == null) {
                 connection.received(0, true);
                 return;
             }
             connection.received(512, queue.isEmpty());
+            deliver(bytes, connection.stamp());
+            if (!queue.isEmpty()) {
+                scheduleRead();
+            }
+        }
+
+        void poll() {
+            connection.received(0, true);
+            long stamp = connection.stamp();
+            List<Bytes> capsules = List.copyOf(queue);
+            queue.clear();
+            node.frontShard.schedule(
+                    world.chance(stallChance) ? world.upTo(80 * FakeWorld.MILLI) : 0,
+                    () -> {
+                        if (!isClosedByTarget) {
+                            capsules.forEach(each -> deliver(each, stamp));
+                        }
+                    });
+        }
+
+        void deliver(Bytes bytes, long stamp) {
             switch (bytes) {
                 case Bytes.Command(Op op) -> {
                     ByteBuffer data = ByteBuffer.allocate(Sizes.BLOCK_BYTES);
@@ -148,7 +177,7 @@ final class FenceSchedule {
                                     (long) op.block * FakeLog.CHUNK_BYTES,
                                     Payload.of(data.array()),
                                     false);
-                    submit(op, write);
+                    submit(op, write, stamp);
                 }
                 case Bytes.Abort(Op op, Object token) -> {
                     Long command = commandOf.get(op.value);
@@ -160,21 +189,18 @@ final class FenceSchedule {
                 }
                 case Bytes.Pong(Runnable answered) -> answered.run();
             }
-            if (!queue.isEmpty()) {
-                scheduleRead();
-            }
         }
 
-        void submit(Op op, IoRequest write) {
+        void submit(Op op, IoRequest write, long stamp) {
             long command =
                     connection.submit(
                             write,
-                            connection.stamp(),
+                            stamp,
                             result -> {
                                 if (retriesForHosts
                                         && !isClosedByTarget
                                         && result.equals(new IoResult.Failed(IoError.FENCED))) {
-                                    submit(op, write);
+                                    submit(op, write, connection.stamp());
                                 } else {
                                     onResult(op, result);
                                 }

@@ -73,6 +73,7 @@ class FenceScheduleTest {
                 Arguments.of(Rule.TICK_EPOCH, Kind.NVME, 41L),
                 Arguments.of(Rule.TICK_SWITCH, Kind.NVME, 33L),
                 Arguments.of(Rule.TICK_EMPTY, Kind.NVME, 3L),
+                Arguments.of(Rule.TICK_EMPTY, Kind.RDMA, 3L),
                 Arguments.of(Rule.PING, Kind.ISCSI, 40L),
                 Arguments.of(Rule.DRAIN, Kind.NVME, 1L),
                 Arguments.of(Rule.ABORT_MARK, Kind.NVME, 11L),

@@ -36,6 +36,9 @@ final class DirectPath implements HostPath {
     /** Probability that the network delays a command, and everything after it. */
     private static final double DELAY_CHANCE = 0.004;
 
+    /** Probability that an RDMA command has no data in its capsule. */
+    private static final double KEYED_CHANCE = 0.3;
+
     /** The interval at which the NVMe front end polls idle sockets. */
     private static final long LOOK_NANOS = 2 * SimWorld.SECOND;
 
@@ -191,12 +194,14 @@ final class DirectPath implements HostPath {
     }
 
     /** The front end reads at its own pace, with occasional long stalls. */
+    private long drawWait() {
+        return random.chance(style.stallChance())
+                ? random.skewed(SimWorld.MILLI, 4 * SimWorld.SECOND)
+                : random.skewed(SimWorld.MICRO, SimWorld.MILLI);
+    }
+
     private void readSoon() {
-        long wait =
-                random.chance(style.stallChance())
-                        ? random.skewed(SimWorld.MILLI, 4 * SimWorld.SECOND)
-                        : random.skewed(SimWorld.MICRO, SimWorld.MILLI);
-        readAtNanos = Math.max(readAtNanos, world.nowNanos() + wait);
+        readAtNanos = Math.max(readAtNanos, world.nowNanos() + drawWait());
         process.after(readAtNanos - world.nowNanos(), () -> shard.execute(this::read));
     }
 
@@ -244,7 +249,9 @@ final class DirectPath implements HostPath {
             return new ConnectionProof.Pings(this::ping);
         }
         return new ConnectionProof.OutOfBand(
-                () -> style == HostStyle.NVME_WITH_EVENTS, this::sendEvent, this::look);
+                () -> style == HostStyle.NVME_WITH_EVENTS || style == HostStyle.NVME_RDMA,
+                this::sendEvent,
+                this::look);
     }
 
     /** An asynchronous event: the host's next request overtakes what is late on the I/O queue. */
@@ -276,30 +283,60 @@ final class DirectPath implements HostPath {
         answer(() -> post(new Bytes.Pong(answered)));
     }
 
-    /** Reports an empty receive queue, if it is empty. */
+    /** Polls a completion queue, or reports that a receive queue is empty. */
     private void look() {
         HostConnection open = connection;
-        if (open != null && received.isEmpty()) {
+        if (style == HostStyle.NVME_RDMA) {
+            read();
+        } else if (open != null && received.isEmpty()) {
             open.received(0, true);
         }
     }
 
     private void read() {
         HostConnection open = connection;
+        if (open == null || closedByTarget) {
+            return;
+        }
+        if (style == HostStyle.NVME_RDMA) {
+            poll(open);
+        } else {
+            Bytes bytes = received.poll();
+            open.received(bytes == null ? 0 : COMMAND_BYTES, received.isEmpty());
+            deliver(bytes, open.stamp());
+        }
+    }
+
+    /** See docs/protocol.md, "Completion queues". */
+    private void poll(HostConnection open) {
+        open.received(0, true);
+        long stamp = open.stamp();
+        while (!received.isEmpty()) {
+            Bytes capsule = received.remove();
+            Runnable deliver = () -> deliver(capsule, stamp);
+            if (capsule instanceof Bytes.Command && random.chance(KEYED_CHANCE)) {
+                // An RDMA READ, which a host that has abandoned the path does not answer.
+                answer(() -> toNode.send(() -> process.after(0, () -> shard.execute(deliver))));
+            } else {
+                shard.schedule(drawWait(), deliver);
+            }
+        }
+    }
+
+    private void deliver(@Nullable Bytes bytes, long stamp) {
+        HostConnection open = connection;
         Association nexus = association;
         HostConnections here = connections;
         if (open == null || nexus == null || here == null || closedByTarget) {
             return;
         }
-        Bytes bytes = received.poll();
-        open.received(bytes == null ? 0 : COMMAND_BYTES, received.isEmpty());
         switch (bytes) {
             case null -> {}
             case Bytes.Command(long tag, IoRequest request) -> {
                 long command =
                         open.submit(
                                 request,
-                                open.stamp(),
+                                stamp,
                                 result -> {
                                     Long number = commandOfTag.remove(tag);
                                     answer(() -> {

@@ -20,7 +20,12 @@ public enum HostStyle {
     /** As hosts that send the NVMe command Abort first. */
     NVME_WITH_ABORT(0.03, false, true),
     /** As Linux over NVMe/TCP: it also answers pings, on the admin queue. */
-    NVME_WITH_EVENTS(0.03, false, false);
+    NVME_WITH_EVENTS(0.03, false, false),
+    /**
+     * As Linux over RDMA: each poll empties the completion queue, and commands then overtake each
+     * other while they wait for memory or for an RDMA READ.
+     */
+    NVME_RDMA(0.03, false, false);
 
     private final double stallChance;
     private final boolean answersPings;
