@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ashlar</groupId><artifactId>ashlar</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ashlar-nvmeof-frontend</artifactId>
-  <name>Ashlar: NVMe over TCP on top of volumes</name>
+  <name>Ashlar: NVMe over Fabrics on top of volumes</name>
   <dependencies>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-common</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-volume</artifactId></dependency>

@@ -10,6 +10,7 @@ import java.util.UUID;
  *
  * @param portals where queues are served
  * @param discovery where discovery is served, beside {@code portals}
+ * @param rdmaPortals where queues and discovery are served over RDMA; may be empty
  * @param subsystem NQN of the subsystem, the same on every node: {@code
  *     nqn.2026-11.io.ashlar:<cluster id>}
  * @param inFlightBytesMax data of commands in progress of one connection; further ones wait
@@ -18,6 +19,7 @@ import java.util.UUID;
 public record NvmeTargetConfig(
         List<InetSocketAddress> portals,
         List<InetSocketAddress> discovery,
+        List<InetSocketAddress> rdmaPortals,
         String subsystem,
         long inFlightBytesMax,
         int connectionsMax) {
@@ -32,6 +34,7 @@ public record NvmeTargetConfig(
     public NvmeTargetConfig {
         portals = List.copyOf(portals);
         discovery = List.copyOf(discovery);
+        rdmaPortals = List.copyOf(rdmaPortals);
         Check.argument(!portals.isEmpty() && !discovery.isEmpty(), "a target needs a portal");
         Check.argument(
                 subsystem.startsWith("nqn.") && subsystem.length() <= 223,

@@ -1,7 +1,7 @@
 /**
- * The NVMe/TCP target: NVM Express base specification 2.0, the NVM command set and the TCP
- * transport 1.0a on top of {@code io.ashlar.volume}. {@link io.ashlar.nvme.NvmeTarget} is all that
- * a node needs.
+ * The NVMe over Fabrics target: NVM Express base specification 2.0, the NVM command set and the TCP
+ * and RDMA transports on top of {@code io.ashlar.volume}. {@link io.ashlar.nvme.NvmeTarget} is all
+ * that a node needs.
  */
 @NullMarked
 package io.ashlar.nvme;

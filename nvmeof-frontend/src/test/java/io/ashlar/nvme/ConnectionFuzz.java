@@ -8,6 +8,7 @@ import io.ashlar.common.Nonces;
 import io.ashlar.common.NvmeKey;
 import io.ashlar.common.NvmeKeys;
 import io.ashlar.common.VolumeId;
+import io.ashlar.nvme.command.TransportType;
 import io.ashlar.nvme.controller.ControllerLimits;
 import io.ashlar.nvme.controller.Controllers;
 import io.ashlar.nvme.controller.TargetContext;
@@ -85,7 +86,14 @@ public final class ConnectionFuzz {
                         128, 4, CAPSULE_BYTES_MAX, 1 << 20, FuzzedConnection.CREDIT_BYTES, 10);
         var target =
                 new TargetContext(
-                        SUBSYSTEM, "1", volumes, limits, controllers, budget, Nonces.system());
+                        TransportType.TCP,
+                        SUBSYSTEM,
+                        "1",
+                        volumes,
+                        limits,
+                        controllers,
+                        budget,
+                        Nonces.system());
         admin = new FuzzedConnection(target, shard);
         io = new FuzzedConnection(target, shard);
     }
@@ -187,8 +195,8 @@ public final class ConnectionFuzz {
     private void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             shard.advance(SECOND_NANOS);
-            admin.machine.onTick();
-            io.machine.onTick();
+            admin.machine.queue().onTick();
+            io.machine.queue().onTick();
         }
     }
 
@@ -199,8 +207,8 @@ public final class ConnectionFuzz {
             shard.advance(SECOND_NANOS);
         } while (io.transfer(Integer.MAX_VALUE, 0, false));
         io.checkAllAnswered();
-        admin.machine.onLost("the input has ended");
-        io.machine.onLost("the input has ended");
+        admin.machine.queue().drop("the input has ended");
+        io.machine.queue().drop("the input has ended");
         shard.advance(SECOND_NANOS);
         Claim.within(budget.used(), 0, 0, "memory in use");
         Claim.within(controllers.size(), 0, 0, "the number of controllers");

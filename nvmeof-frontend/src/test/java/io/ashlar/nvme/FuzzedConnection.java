@@ -3,8 +3,6 @@ package io.ashlar.nvme;
 import io.ashlar.common.Crc32c;
 import io.ashlar.common.Payload;
 import io.ashlar.common.Shard;
-import io.ashlar.nvme.controller.ConnectionMachine;
-import io.ashlar.nvme.controller.Effects;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.pdu.C2hDataPdu;
 import io.ashlar.nvme.pdu.C2hTermReqPdu;
@@ -13,6 +11,8 @@ import io.ashlar.nvme.pdu.ControllerPdu;
 import io.ashlar.nvme.pdu.IcRespPdu;
 import io.ashlar.nvme.pdu.PduEncoder;
 import io.ashlar.nvme.pdu.R2tPdu;
+import io.ashlar.nvme.tcp.Effects;
+import io.ashlar.nvme.tcp.TcpConnection;
 import io.ashlar.testsupport.Claim;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -31,7 +31,7 @@ final class FuzzedConnection implements Effects {
 
     private record Outstanding(int id, long bytes, boolean isFirstOfFused) {}
 
-    final ConnectionMachine machine;
+    final TcpConnection machine;
     private final PduEncoder encoder = new PduEncoder();
     private final List<Outstanding> outstanding = new ArrayList<>();
     private final ArrayDeque<R2tPdu> transfers = new ArrayDeque<>();
@@ -48,7 +48,7 @@ final class FuzzedConnection implements Effects {
     private boolean knowsCommands = true;
 
     FuzzedConnection(TargetContext target, Shard shard) {
-        machine = new ConnectionMachine(target, "192.0.2.9", false, shard, this);
+        machine = new TcpConnection(target, "192.0.2.9", false, shard, this);
     }
 
     // ---- from the host
@@ -128,7 +128,7 @@ final class FuzzedConnection implements Effects {
         isHostReading = reads;
         if (reads) {
             unreadBytes = 0;
-            machine.onWritable();
+            machine.queue().onWritable();
         }
     }
 

@@ -25,7 +25,12 @@ final class MemoryTarget implements AutoCloseable {
         List<InetSocketAddress> any = List.of(new InetSocketAddress("127.0.0.1", 0));
         var config =
                 new NvmeTargetConfig(
-                        any, any, SUBSYSTEM, CREDIT_BYTES, NvmeTargetConfig.CONNECTIONS_MAX);
+                        any,
+                        any,
+                        List.of(),
+                        SUBSYSTEM,
+                        CREDIT_BYTES,
+                        NvmeTargetConfig.CONNECTIONS_MAX);
         target = NvmeTarget.start(config, volumes, budget, loops);
     }
 

@@ -58,6 +58,7 @@ final class MemoryVolumes implements VolumeService {
     final Map<VolumeId, byte[]> contents = new ConcurrentHashMap<>();
     final List<AssociationId> associated = new CopyOnWriteArrayList<>();
     final List<IoRequest> requests = new CopyOnWriteArrayList<>();
+    final List<Long> stamps = new CopyOnWriteArrayList<>();
     final List<Long> delivered = new CopyOnWriteArrayList<>();
     private final Map<VolumeId, ReservationTable> tables = new ConcurrentHashMap<>();
     private final SortedMap<Integer, VolumeInfo> volumes = new TreeMap<>();
@@ -134,7 +135,9 @@ final class MemoryVolumes implements VolumeService {
 
     @Override
     public List<Portal> portals(HostProtocol protocol) {
-        return protocol == HostProtocol.NVME ? portals : List.of();
+        return protocol == HostProtocol.NVME
+                ? portals
+                : List.of(new Portal(HERE, "192.0.2.101", 4420));
     }
 
     @Override
@@ -369,6 +372,7 @@ final class MemoryVolumes implements VolumeService {
 
             @Override
             public long submit(IoRequest request, long stamp, Consumer<IoResult> done) {
+                stamps.add(stamp);
                 assert shard.isCurrent();
                 assert stamp > 0 && stamp <= reads : "stamp from nowhere";
                 long number = ++numbers;

@@ -54,7 +54,12 @@ class NvmeTargetTest {
         target =
                 NvmeTarget.start(
                         new NvmeTargetConfig(
-                                any, any, SUBSYSTEM, 16 * MIB, NvmeTargetConfig.CONNECTIONS_MAX),
+                                any,
+                                any,
+                                List.of(),
+                                SUBSYSTEM,
+                                16 * MIB,
+                                NvmeTargetConfig.CONNECTIONS_MAX),
                         volumes,
                         budget,
                         loops);
@@ -360,6 +365,29 @@ class NvmeTargetTest {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (admin.property(0x1C, false).result() != wanted) {
             assertThat(System.nanoTime() - deadline).as("time past the deadline").isNegative();
+        }
+    }
+
+    /** A reset ends a shutdown, whether that has completed or is still fencing the queues. */
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 16384", "false, 0"})
+    void aResetClearsTheShutdownStatus(boolean isComplete, int configuration) throws Exception {
+        var fences = new LinkedBlockingQueue<Runnable>();
+        try (HostQueue admin = admin(false, false);
+                HostQueue queue = io(admin, false, false)) {
+            volumes.onFence = fences::add;
+            assertThat(admin.configure(ENABLE | 1 << 14).status()).isZero();
+            assertThat(queue.isClosed()).isTrue();
+            if (isComplete) {
+                fences.take().run();
+                awaitStatus(admin, 2 << 2 | 1);
+            }
+            assertThat(admin.configure(configuration).status()).isZero();
+            assertThat(admin.property(0x1C, false).result()).isEqualTo(isComplete ? 0 : 1);
+            if (!isComplete) {
+                fences.take().run();
+                awaitStatus(admin, 0);
+            }
         }
     }
 

@@ -33,7 +33,8 @@ class PortalsTest {
     private final TransportLoops loops = TransportLoops.create(2);
     private final NvmeTarget target =
             NvmeTarget.start(
-                    new NvmeTargetConfig(BOTH, BOTH, SUBSYSTEM, 1 << 24, CONNECTIONS_MAX),
+                    new NvmeTargetConfig(
+                            BOTH, BOTH, List.of(), SUBSYSTEM, 1 << 24, CONNECTIONS_MAX),
                     volumes,
                     new MemoryBudget(1 << 26),
                     loops);

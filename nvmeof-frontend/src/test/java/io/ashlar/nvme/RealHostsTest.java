@@ -40,7 +40,7 @@ class RealHostsTest {
         List<InetSocketAddress> any = List.of(new InetSocketAddress("127.0.0.1", 0));
         var config =
                 new NvmeTargetConfig(
-                        any, any, SUBSYSTEM, 2 * MIB, NvmeTargetConfig.CONNECTIONS_MAX);
+                        any, any, List.of(), SUBSYSTEM, 2 * MIB, NvmeTargetConfig.CONNECTIONS_MAX);
         target = NvmeTarget.start(config, scripted.service(), budget, loops);
     }
 

@@ -3,5 +3,7 @@ package io.ashlar.volume;
 /** A host access protocol. */
 public enum HostProtocol {
     ISCSI,
-    NVME
+    /** NVMe over TCP. */
+    NVME,
+    NVME_RDMA
 }

@@ -33,6 +33,10 @@ public final class MemoryBudget {
         return new Share();
     }
 
+    public long bytesMax() {
+        return bytesMax;
+    }
+
     /** Returns the bytes in use. */
     public long used() {
         return used.get();

@@ -677,6 +677,7 @@ public final class NodeAssembly implements AutoCloseable {
                                                     new NvmeTargetConfig(
                                                             sockets(nvme.queues()),
                                                             sockets(nvme.discovery()),
+                                                            List.of(),
                                                             NvmeTargetConfig.subsystemNqn(
                                                                     configuration.cluster()),
                                                             limits.inFlightBytesMax(),

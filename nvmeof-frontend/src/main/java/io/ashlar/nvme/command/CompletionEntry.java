@@ -12,6 +12,10 @@ import io.netty.buffer.ByteBuf;
  */
 public record CompletionEntry(long result, int head, int commandId, int status) {
     public static final int BYTES = 16;
+
+    /** SQHD when flow control is disabled. */
+    public static final int NO_HEAD = 0xFFFF;
+
     private static final int SQHD = 8;
     private static final int COMMAND_ID = 12;
     private static final int STATUS = 14;

@@ -20,7 +20,8 @@ public record IdentifyController(
         String subsystem,
         boolean isDiscovery,
         int queueEntriesMax,
-        int capsuleBytesMax) {
+        int capsuleBytesMax,
+        TransportType transport) {
     public static final int BYTES = 4096;
 
     /** Version 2.0 of the base specification. */
@@ -82,8 +83,11 @@ public record IdentifyController(
     /** Each namespace reports whether it has a cache; a flush applies to one namespace. */
     private static final int VOLATILE_CACHE = 1 | 2 << 1;
 
-    /** Any alignment; data in the capsule by offset, other data by the transport. */
-    private static final int SGL_SUPPORT = 1 | 1 << 20 | 1 << 21;
+    /** Any alignment, and data in the capsule by offset. */
+    private static final int SGL_SUPPORT = 1 | 1 << 20;
+
+    private static final int KEYED_SGLS = 1 << 2;
+    private static final int TRANSPORT_SGLS = 1 << 21;
 
     public Payload encode() {
         Structure data = new Structure(BYTES);
@@ -94,7 +98,9 @@ public record IdentifyController(
         data.u8(258, EVENT_REQUESTS_MAX).u8(259, EVENT_REQUESTS_MAX);
         data.u8(260, FIRMWARE_SLOTS).u8(261, LOG_ATTRIBUTES | (isDiscovery ? 0 : EFFECTS_LOG));
         data.u16(320, KEEP_ALIVE_GRANULARITY_MILLIS / 100);
-        data.u16(514, queueEntriesMax).u32(536, SGL_SUPPORT);
+        data.u16(514, queueEntriesMax);
+        data.u32(
+                536, SGL_SUPPORT | (transport == TransportType.RDMA ? KEYED_SGLS : TRANSPORT_SGLS));
         data.text(768, subsystem);
         if (!isDiscovery) {
             data.u8(76, SEVERAL_PORTS_AND_CONTROLLERS_WITH_ANA);

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
  * @param namespaceId NSID; of a Fabrics command its lowest byte is the command's type
  * @param sglAddress of the data's descriptor; an offset if the data is in the capsule
  * @param sglLength how much data there is, in bytes
+ * @param sglKey the remote key of a keyed descriptor, otherwise 0
  * @param sglType type and subtype of the descriptor
  * @param dword10 CDW10, and so on
  */
@@ -21,6 +22,7 @@ public record SubmissionEntry(
         int namespaceId,
         long sglAddress,
         long sglLength,
+        int sglKey,
         int sglType,
         int dword10,
         int dword11,
@@ -36,6 +38,12 @@ public record SubmissionEntry(
     /** Descriptor of data that the transport moves. */
     public static final int SGL_TRANSPORT = 0x5A;
 
+    /** Descriptor of host memory, for RDMA. */
+    public static final int SGL_KEYED = 0x40;
+
+    /** The same, with a key that the response should invalidate. */
+    public static final int SGL_KEYED_INVALIDATE = 0x4F;
+
     private static final int OPCODE = 0;
     private static final int FLAGS = 1;
     private static final int FUSE_MASK = 0x03;
@@ -43,24 +51,37 @@ public record SubmissionEntry(
     private static final int NSID = 4;
     private static final int SGL_ADDRESS = 24;
     private static final int SGL_LENGTH = 32;
+    private static final int SGL_KEY = 35;
     private static final int SGL_TYPE = 39;
     private static final int CDW10 = 40;
 
     public static SubmissionEntry decode(ByteBuf in, int at) {
+        int type = in.getUnsignedByte(at + SGL_TYPE);
         return new SubmissionEntry(
                 in.getUnsignedByte(at + OPCODE),
                 in.getUnsignedByte(at + FLAGS) & FUSE_MASK,
                 in.getUnsignedShortLE(at + COMMAND_ID),
                 in.getIntLE(at + NSID),
                 in.getLongLE(at + SGL_ADDRESS),
-                in.getUnsignedIntLE(at + SGL_LENGTH),
-                in.getUnsignedByte(at + SGL_TYPE),
+                isKeyed(type)
+                        ? in.getUnsignedMediumLE(at + SGL_LENGTH)
+                        : in.getUnsignedIntLE(at + SGL_LENGTH),
+                isKeyed(type) ? in.getIntLE(at + SGL_KEY) : 0,
+                type,
                 in.getIntLE(at + CDW10),
                 in.getIntLE(at + CDW10 + 4),
                 in.getIntLE(at + CDW10 + 8),
                 in.getIntLE(at + CDW10 + 12),
                 in.getIntLE(at + CDW10 + 16),
                 in.getIntLE(at + CDW10 + 20));
+    }
+
+    private static boolean isKeyed(int type) {
+        return type == SGL_KEYED || type == SGL_KEYED_INVALIDATE;
+    }
+
+    public boolean isKeyed() {
+        return isKeyed(sglType);
     }
 
     /** CDW10 and CDW11: where reads, writes and the like begin. */

@@ -5,9 +5,6 @@ import io.ashlar.common.DataArea;
 import io.ashlar.common.Payload;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
-import io.ashlar.nvme.pdu.FatalError;
-import io.ashlar.nvme.pdu.H2cDataPdu;
-import io.ashlar.nvme.pdu.R2tPdu;
 import io.ashlar.volume.ConnectionCredit;
 import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
@@ -17,13 +14,12 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command in progress: receives its data from the host (in the capsule, or by one R2T for all
- * of it; TCP transport section 3.3), runs its I/O, and ends with data and status. Owned by the
- * queue's shard.
+ * One command in progress: receives its data from the host (in the capsule, or through the {@link
+ * Transport}), runs its I/O, and ends with data and status. Owned by the queue's shard.
  *
  * <pre>
- *   arrived ─► (R2T, data) ─► (I/O)* ─► over
- *      └──────────┴─ abandoned ─┴────────▲
+ *   arrived ─► (transfer) ─► (I/O)* ─► over
+ *      └──────────┴─ abandoned ┴────────▲
  * </pre>
  */
 final class Command implements ConnectionCredit.Holder {
@@ -35,11 +31,9 @@ final class Command implements ConnectionCredit.Holder {
     private final long stamp;
     private byte[] buffer = NONE;
     private @Nullable ArrivalSums sums;
-    private int arrived;
     private boolean isInCapsule;
 
     private boolean isTransferring;
-    private int transferTag;
 
     /** The status of an error in the data; 0 if there is none. */
     private int dataStatus;
@@ -114,7 +108,6 @@ final class Command implements ConnectionCredit.Holder {
 
     /** The capsule is complete. */
     void onCapsule(boolean intact) {
-        arrived = buffer.length;
         if (!intact) {
             dataStatus = Status.TRANSIENT_TRANSPORT_ERROR;
         }
@@ -134,7 +127,7 @@ final class Command implements ConnectionCredit.Holder {
             fail(Status.DATA_LENGTH_INVALID);
         } else if (isInCapsule) {
             next.run();
-        } else if (entry.sglType() != SubmissionEntry.SGL_TRANSPORT) {
+        } else if (!controller().target().transport().canTransfer(entry)) {
             fail(Status.SGL_TYPE_INVALID);
         } else {
             queue.credit().take(this, (int) offered, () -> request((int) offered, next));
@@ -144,39 +137,13 @@ final class Command implements ConnectionCredit.Holder {
     private void request(int bytes, Runnable next) {
         useBuffer(bytes);
         isTransferring = true;
-        transferTag = queue.nextTransferTag();
         afterData = next;
-        queue.send(new R2tPdu(entry.commandId(), transferTag, 0, bytes));
+        queue.fetch(entry, buffer, sums, this::onFetched);
     }
 
-    /**
-     * Handles a data PDU's header and chooses the destination.
-     *
-     * @return the error; null if the header is valid
-     */
-    @Nullable FatalError onDataHeader(H2cDataPdu pdu, DataArea area) {
-        if (!isTransferring || pdu.transferTag() != transferTag || pdu.length() != area.length()) {
-            return FatalError.INVALID_HEADER_FIELD;
-        }
-        if (pdu.offset() != arrived || area.length() > buffer.length - arrived) {
-            return FatalError.DATA_OUT_OF_RANGE;
-        }
-        if (dataStatus == 0 && ending == null) {
-            area.use(buffer, arrived, sums);
-        } else {
-            area.skip();
-        }
-        return null;
-    }
-
-    /** Data of that length is complete. */
-    void onData(int bytes, boolean intact) {
-        arrived += bytes;
+    private void onFetched(boolean intact) {
         if (!intact) {
             dataStatus = Status.TRANSIENT_TRANSPORT_ERROR;
-        }
-        if (arrived < buffer.length) {
-            return;
         }
         isTransferring = false;
         Runnable end = ending;

@@ -5,6 +5,7 @@ import io.ashlar.common.Shard;
 import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.DiscoveryLog;
 import io.ashlar.nvme.command.IdentifyController;
+import io.ashlar.nvme.command.TransportType;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationEvent;
 import io.ashlar.volume.AssociationId;
@@ -53,7 +54,7 @@ final class Controller {
     /** Seconds since its host sent a command. */
     private final AtomicInteger idleSeconds = new AtomicInteger();
 
-    private List<Portal> portals;
+    private List<DiscoveryLog.Port> portals;
     private long generation = 1;
     private boolean hasEnded;
 
@@ -69,7 +70,7 @@ final class Controller {
         this.namespaces = new Namespaces(target.volumes(), request.host());
         this.keepAliveMillis = request.keepAliveMillis();
         this.queuesMax = target.limits().queuesMax();
-        this.portals = target.volumes().portals(HostProtocol.NVME);
+        this.portals = isDiscovery ? currentPortals() : List.of();
     }
 
     /** Assigns the controller id and, for an I/O controller, the association. */
@@ -282,12 +283,35 @@ final class Controller {
     }
 
     private void refreshPortals() {
-        List<Portal> now = target.volumes().portals(HostProtocol.NVME);
+        List<DiscoveryLog.Port> now = currentPortals();
         if (!now.equals(portals)) {
             portals = now;
             generation++;
             events.raise(AsyncEvents.Kind.DISCOVERY);
         }
+    }
+
+    /** A host that asks over TCP may have no RDMA, and would fail to connect to such portals. */
+    private List<DiscoveryLog.Port> currentPortals() {
+        List<DiscoveryLog.Port> all = new ArrayList<>();
+        if (target.transport() == TransportType.RDMA && !needsTls()) {
+            addPortals(all, TransportType.RDMA, HostProtocol.NVME_RDMA);
+        }
+        addPortals(all, TransportType.TCP, HostProtocol.NVME);
+        return all;
+    }
+
+    private void addPortals(
+            List<DiscoveryLog.Port> all, TransportType transport, HostProtocol protocol) {
+        for (Portal each : target.volumes().portals(protocol)) {
+            all.add(
+                    new DiscoveryLog.Port(
+                            transport, each.node().value(), each.address(), each.port()));
+        }
+    }
+
+    private boolean needsTls() {
+        return target.volumes().nvmeKeys(host()).tls().isPresent();
     }
 
     // ---- events and logs
@@ -326,20 +350,13 @@ final class Controller {
                         request.subsystem(),
                         isDiscovery,
                         target.limits().queueEntriesMax(),
-                        target.limits().capsuleBytesMax())
+                        target.limits().capsuleBytesMax(),
+                        target.transport())
                 .encode();
     }
 
     DiscoveryLog discoveryLog() {
         refreshPortals();
-        return new DiscoveryLog(
-                generation,
-                target.subsystem(),
-                portals.stream()
-                        .map(each ->
-                                new DiscoveryLog.Port(
-                                        each.node().value(), each.address(), each.port()))
-                        .toList(),
-                target.volumes().nvmeKeys(host()).tls().isPresent());
+        return new DiscoveryLog(generation, target.subsystem(), portals, needsTls());
     }
 }

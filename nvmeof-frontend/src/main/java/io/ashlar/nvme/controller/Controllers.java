@@ -1,12 +1,14 @@
 package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Shard;
+import io.ashlar.nvme.command.TransportType;
 import io.ashlar.volume.AssociationId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +54,9 @@ public final class Controllers {
     }
 
     /** The associations of the I/O controllers whose hosts have authenticated, in no order. */
-    public synchronized List<AssociationId> associations() {
+    public synchronized List<AssociationId> associations(Set<TransportType> transports) {
         return byId.values().stream()
+                .filter(controller -> transports.contains(controller.target().transport()))
                 .map(Controller::associationId)
                 .filter(Objects::nonNull)
                 .toList();

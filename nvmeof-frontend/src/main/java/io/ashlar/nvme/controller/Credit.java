@@ -14,14 +14,14 @@ import io.ashlar.volume.MemoryBudget;
  */
 final class Credit {
     private final ConnectionCredit credit;
-    private final Effects effects;
+    private final Transport transport;
     private int running;
     private boolean isOverdrawn;
     private boolean isPaused;
 
-    Credit(long bytesMax, MemoryBudget.Share memory, Effects effects, Shard shard) {
-        this.credit = new ConnectionCredit(bytesMax, memory, effects, shard);
-        this.effects = effects;
+    Credit(long bytesMax, MemoryBudget.Share memory, Transport transport, Shard shard) {
+        this.credit = new ConnectionCredit(bytesMax, memory, transport.output(), shard);
+        this.transport = transport;
     }
 
     /** Acquires memory for data that is already arriving, overdrawing if necessary. */
@@ -48,7 +48,7 @@ final class Credit {
         boolean pauses = isOverdrawn && running > 0;
         if (pauses != isPaused) {
             isPaused = pauses;
-            effects.pauseReading(pauses);
+            transport.pauseReading(pauses);
         }
     }
 

@@ -1,11 +1,10 @@
 package io.ashlar.nvme.controller;
 
+import io.ashlar.common.ArrivalSums;
 import io.ashlar.common.Payload;
 import io.ashlar.nvme.command.CompletionEntry;
+import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
-import io.ashlar.nvme.pdu.C2hDataPdu;
-import io.ashlar.nvme.pdu.CapsuleRespPdu;
-import io.ashlar.nvme.pdu.ControllerPdu;
 import io.ashlar.volume.HostConnection;
 import io.ashlar.volume.HostConnections;
 import io.netty.util.collection.IntObjectHashMap;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * shard.
  */
 final class Queue {
-    /** SQHD when flow control is disabled. */
-    private static final int NO_HEAD = 0xFFFF;
-
     /** The volume service's handles for an I/O queue. */
     record Io(HostConnections connections, HostConnection host) {}
 
@@ -29,8 +25,7 @@ final class Queue {
     private final QueueSlot slot;
     private final int entries;
     private final boolean hasFlowControl;
-    private final boolean hasDataDigest;
-    private final Effects effects;
+    private final Transport transport;
     private final Credit credit;
     private final Backlog backlog;
     private final Consumer<String> drop;
@@ -38,7 +33,6 @@ final class Queue {
     private final IntObjectHashMap<Command> commands = new IntObjectHashMap<>();
     private final FusedCommands fused = new FusedCommands();
     private int head;
-    private int transferTag;
     private boolean hasEnded;
     private boolean isFenced;
     private final List<Runnable> awaitingFence = new ArrayList<>(0);
@@ -53,8 +47,7 @@ final class Queue {
             QueueSlot slot,
             int entries,
             boolean hasFlowControl,
-            boolean hasDataDigest,
-            Effects effects,
+            Transport transport,
             Credit credit,
             Consumer<String> drop,
             @Nullable Io io) {
@@ -62,8 +55,7 @@ final class Queue {
         this.slot = slot;
         this.entries = entries;
         this.hasFlowControl = hasFlowControl;
-        this.hasDataDigest = hasDataDigest;
-        this.effects = effects;
+        this.transport = transport;
         this.credit = credit;
         this.backlog = new Backlog(slot.shard());
         this.drop = drop;
@@ -88,7 +80,7 @@ final class Queue {
     }
 
     boolean hasDataDigest() {
-        return hasDataDigest;
+        return transport.hasDataDigest();
     }
 
     Credit credit() {
@@ -113,7 +105,7 @@ final class Queue {
 
     // ---- commands
 
-    /** Called for each socket read, before its PDUs are handled. */
+    /** Called for each read or poll, before its commands are handled. */
     void onRead(int bytes, boolean queueEmpty) {
         if (io != null) {
             io.host.received(bytes, queueEmpty);
@@ -127,10 +119,6 @@ final class Queue {
 
     boolean isFull() {
         return commands.size() >= entries;
-    }
-
-    @Nullable Command command(int commandId) {
-        return commands.get(commandId);
     }
 
     /** Starts a command whose header has arrived; null if its id is in use. */
@@ -152,40 +140,32 @@ final class Queue {
         commands.remove(command.entry().commandId());
     }
 
-    /** Unique among the transfers that can be in flight. */
-    int nextTransferTag() {
-        transferTag = (transferTag + 1) & 0xFFFF;
-        return transferTag;
-    }
-
     // ---- completions
 
-    void send(ControllerPdu pdu) {
-        if (!hasEnded) {
-            effects.send(pdu, Payload.EMPTY);
-        }
-    }
-
     void complete(SubmissionEntry entry, int status, long result) {
-        send(
-                new CapsuleRespPdu(
-                        new CompletionEntry(
-                                result,
-                                hasFlowControl ? head : NO_HEAD,
-                                entry.commandId(),
-                                status)));
+        send(entry, Payload.EMPTY, status, result);
     }
 
     /** Sends data and a successful completion. */
     void completeWith(SubmissionEntry entry, Payload data) {
-        if (data.length() == 0) {
-            complete(entry, 0, 0);
-        } else if (!hasEnded) {
-            boolean isAll = !hasFlowControl;
-            effects.send(new C2hDataPdu(entry.commandId(), data.length(), isAll), data);
-            if (!isAll) {
-                complete(entry, 0, 0);
-            }
+        send(entry, data, Status.SUCCESS, 0);
+    }
+
+    private void send(SubmissionEntry entry, Payload data, int status, long result) {
+        if (!hasEnded) {
+            int reported = hasFlowControl ? head : CompletionEntry.NO_HEAD;
+            transport.complete(
+                    entry, data, new CompletionEntry(result, reported, entry.commandId(), status));
+        }
+    }
+
+    void fetch(
+            SubmissionEntry entry,
+            byte[] buffer,
+            @Nullable ArrivalSums sums,
+            Transport.Fetched done) {
+        if (!hasEnded) {
+            transport.fetch(entry, buffer, sums, done);
         }
     }
 

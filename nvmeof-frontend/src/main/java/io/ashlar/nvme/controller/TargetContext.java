@@ -2,18 +2,20 @@ package io.ashlar.nvme.controller;
 
 import io.ashlar.common.Nonces;
 import io.ashlar.nvme.auth.TlsPsk;
+import io.ashlar.nvme.command.TransportType;
 import io.ashlar.volume.MemoryBudget;
 import io.ashlar.volume.VolumeService;
 import java.util.List;
 
 /**
- * State shared by all connections of a node. Immutable, except for the controllers and the budget,
- * which are thread-safe.
+ * State shared by a node's connections of one transport. Immutable, except for the controllers and
+ * the budget, which are thread-safe.
  *
  * @param subsystem NQN of the subsystem, which spans all nodes
  * @param revision product revision, up to 8 characters
  */
 public record TargetContext(
+        TransportType transport,
         String subsystem,
         String revision,
         VolumeService volumes,

@@ -1,4 +1,7 @@
-/** Connections, queues and controllers as state machines without I/O. */
+/**
+ * Queues and controllers as state machines without I/O, for every {@code Transport}. Start at
+ * {@code QueueConnection}.
+ */
 @NullMarked
 package io.ashlar.nvme.controller;
 

@@ -2,11 +2,11 @@ package io.ashlar.nvme.transport;
 
 import io.ashlar.common.Payload;
 import io.ashlar.nvme.auth.TlsSession;
-import io.ashlar.nvme.controller.ConnectionMachine;
-import io.ashlar.nvme.controller.Effects;
 import io.ashlar.nvme.controller.TargetContext;
 import io.ashlar.nvme.pdu.ControllerPdu;
 import io.ashlar.nvme.pdu.PduEncoder;
+import io.ashlar.nvme.tcp.Effects;
+import io.ashlar.nvme.tcp.TcpConnection;
 import io.ashlar.volume.transport.FrontEndServer;
 import io.ashlar.volume.transport.SocketHandler;
 import io.netty.buffer.ByteBuf;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects an NVMe/TCP socket to its {@link ConnectionMachine}. A connection that begins with a TLS
+ * Connects an NVMe/TCP socket to its {@link TcpConnection}. A connection that begins with a TLS
  * handshake is decrypted here and not in the pipeline, which {@link #readNow} bypasses.
  */
 final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Effects {
@@ -28,7 +28,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
 
     private final TargetContext target;
     private final PduEncoder encoder = new PduEncoder();
-    private final ConnectionMachine machine;
+    private final TcpConnection machine;
     private boolean hasRead;
     private @Nullable TlsSession tls;
 
@@ -44,7 +44,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
         super(channel, onPastConnect);
         this.target = target;
         this.machine =
-                new ConnectionMachine(
+                new TcpConnection(
                         target,
                         String.valueOf(channel.remoteAddress()),
                         isForDiscovery,
@@ -55,7 +55,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == FrontEndServer.SHUTDOWN) {
-            machine.onShutdown();
+            machine.queue().drop("target shuts down");
         }
     }
 
@@ -78,23 +78,23 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
                     "NVMe connection from {}: TLS failed: {}",
                     channel().remoteAddress(),
                     e.getMessage());
-            machine.onLost("TLS failed");
+            machine.queue().drop("TLS failed");
         }
     }
 
     /** A command is as old as the first byte of its record, however late the rest arrives. */
     private void onCiphertext(TlsSession session, ByteBuf in, boolean queueEmpty)
             throws IOException {
-        machine.onReceived(in.readableBytes(), queueEmpty);
+        machine.queue().onReceived(in.readableBytes(), queueEmpty);
         if (!session.isWithinRecord()) {
-            recordStamp = machine.stampOfLastRead();
+            recordStamp = machine.queue().stampOfLastRead();
         }
         long stamp = recordStamp;
         long records = session.records();
         ByteBuf plain = session.decrypt(in, channel().alloc());
         try {
             if (session.records() != records) {
-                recordStamp = machine.stampOfLastRead();
+                recordStamp = machine.queue().stampOfLastRead();
             }
             writeOutput(session);
             if (plain.isReadable()) {
@@ -104,7 +104,7 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
             plain.release();
         }
         if (session.isClosed()) {
-            machine.onLost("host has closed the TLS session");
+            machine.queue().drop("host has closed the TLS session");
         }
     }
 
@@ -137,22 +137,22 @@ final class ConnectionHandler extends SocketHandler<ControllerPdu> implements Ef
 
     @Override
     protected void onTick() {
-        machine.onTick();
+        machine.queue().onTick();
     }
 
     @Override
     protected void onWritable() {
-        machine.onWritable();
+        machine.queue().onWritable();
     }
 
     @Override
     protected void onLost(String reason) {
-        machine.onLost(reason);
+        machine.queue().drop(reason);
     }
 
     @Override
     protected boolean isPastHandshake() {
-        return machine.isPastConnect();
+        return machine.queue().isPastConnect();
     }
 
     @Override

@@ -1,7 +1,4 @@
-/**
- * The only package that uses sockets: Netty handlers around the state machines of {@code
- * controller}.
- */
+/** The only package that uses sockets: Netty handlers around the state machines of {@code tcp}. */
 @NullMarked
 package io.ashlar.nvme.transport;
 

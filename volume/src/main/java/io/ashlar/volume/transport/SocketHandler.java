@@ -171,7 +171,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter impl
             // Stop reading commands from a host that does not read its responses.
             channel.config().setAutoRead(wasWritable && !isPaused);
         }
-        if (wasWritable && (hasChanged || unsent.isEmpty())) {
+        if (wasWritable && (hasChanged || unsent.isDrained())) {
             onWritable();
         }
     }
@@ -304,7 +304,7 @@ public abstract class SocketHandler<P> extends ChannelInboundHandlerAdapter impl
 
     @Override
     public final boolean isDrained() {
-        return unsent.isEmpty();
+        return unsent.isDrained();
     }
 
     @Override

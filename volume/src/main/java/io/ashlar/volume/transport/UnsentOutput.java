@@ -1,15 +1,16 @@
 package io.ashlar.volume.transport;
 
+import io.ashlar.volume.HostOutput;
 import io.ashlar.volume.MemoryBudget;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts for the buffers that one socket has not sent yet, by their capacity, and detects a host
- * that reads slowly. Confined to the channel's event loop.
+ * Accounts for the buffers that one connection has not sent yet, by their capacity, and detects a
+ * host that reads slowly. Confined to the channel's event loop.
  */
-final class UnsentOutput {
+public final class UnsentOutput implements HostOutput {
     private static final long HIGH_BYTES = 8 << 20;
     private static final long LOW_BYTES = 2 << 20;
 
@@ -32,18 +33,19 @@ final class UnsentOutput {
     /** When the last buffer was sent, or the first was added after that. */
     private long progressNanos;
 
-    UnsentOutput(LongSupplier nanos) {
+    public UnsentOutput(LongSupplier nanos) {
         this.nanos = nanos;
         this.lateNanos = nanos.getAsLong() - SLOW_NANOS;
     }
 
-    void chargeTo(MemoryBudget.Share memory) {
+    @Override
+    public void chargeTo(MemoryBudget.Share memory) {
         share = memory;
         memory.take(bytes);
     }
 
     /** Accounts for a buffer. Returns the time, for {@link #onSent}. */
-    long add(int capacity) {
+    public long add(int capacity) {
         long now = nanos.getAsLong();
         if (bytes == 0) {
             progressNanos = now;
@@ -63,7 +65,7 @@ final class UnsentOutput {
     }
 
     /** Accounts for a buffer that was sent or dropped. */
-    void remove(int capacity) {
+    public void remove(int capacity) {
         bytes -= capacity;
         if (share != null) {
             share.release(capacity);
@@ -74,7 +76,7 @@ final class UnsentOutput {
     }
 
     /** The socket has accepted a buffer that was added at this time. */
-    void onSent(long addedNanos) {
+    public void onSent(long addedNanos) {
         progressNanos = nanos.getAsLong();
         if (progressNanos - addedNanos > LATE_NANOS) {
             hasSentLate = true;
@@ -82,15 +84,18 @@ final class UnsentOutput {
         }
     }
 
-    boolean isWritable() {
+    @Override
+    public boolean isWritable() {
         return isWritable;
     }
 
-    boolean isEmpty() {
+    @Override
+    public boolean isDrained() {
         return bytes == 0;
     }
 
-    boolean isSlow() {
+    @Override
+    public boolean isSlow() {
         long now = nanos.getAsLong();
         return now - lateNanos < SLOW_NANOS || (bytes > 0 && now - progressNanos > LATE_NANOS);
     }

@@ -1,4 +1,4 @@
-package io.ashlar.nvme.controller;
+package io.ashlar.nvme.tcp;
 
 import io.ashlar.common.Payload;
 import io.ashlar.nvme.pdu.ControllerPdu;

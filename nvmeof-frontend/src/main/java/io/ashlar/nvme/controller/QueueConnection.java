@@ -12,21 +12,11 @@ import io.ashlar.nvme.command.ConnectRequest;
 import io.ashlar.nvme.command.Opcodes;
 import io.ashlar.nvme.command.Status;
 import io.ashlar.nvme.command.SubmissionEntry;
-import io.ashlar.nvme.pdu.C2hTermReqPdu;
-import io.ashlar.nvme.pdu.CapsuleCmdPdu;
-import io.ashlar.nvme.pdu.CapsuleRespPdu;
-import io.ashlar.nvme.pdu.FatalError;
-import io.ashlar.nvme.pdu.H2cDataPdu;
-import io.ashlar.nvme.pdu.H2cTermReqPdu;
-import io.ashlar.nvme.pdu.HostPdu;
-import io.ashlar.nvme.pdu.IcReqPdu;
-import io.ashlar.nvme.pdu.IcRespPdu;
-import io.ashlar.nvme.pdu.PduDecoder;
+import io.ashlar.nvme.command.TransportType;
 import io.ashlar.volume.Association;
 import io.ashlar.volume.AssociationId;
 import io.ashlar.volume.ConnectionProof;
 import io.ashlar.volume.HostConnections;
-import io.netty.buffer.ByteBuf;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * State machine of one NVMe/TCP connection, TCP transport section 3.1, which becomes a queue by the
- * Connect command. Owned by the {@link Shard} that accepted it; does no I/O.
+ * State machine of a connection of any transport, which becomes a queue by the Connect command.
+ * Owned by the {@link Shard} that accepted it; does no I/O.
  *
  * <pre>
- *   OPENED ──ICReq──► INITIALIZED ──Connect──► CONNECTING ──► CONNECTED
- *      │                 ▲   │        ▲─refused────┘              │
- *      ▼                 └───┼────────┘                           ▼
+ *   OPENED ──Connect──► CONNECTING ──► CONNECTED
+ *      ▲──────refused───────┘
+ *
  *   CLOSED ◄── lost, fatal error, timed out, dropped ── from any state
  * </pre>
  *
  * A host with a DH-HMAC-CHAP key then has to {@linkplain Authentication authenticate} the queue.
  * Until it has done so on the admin queue, its controller has no association.
  */
-public final class ConnectionMachine implements PduDecoder.Receiver {
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMachine.class);
+public final class QueueConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(QueueConnection.class);
 
     /** Bit in the Connect response: the invalid parameter is in the data. */
     private static final int IN_DATA = 1 << 16;
@@ -61,7 +51,6 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
 
     enum State {
         OPENED,
-        INITIALIZED,
         CONNECTING,
         CONNECTED,
         CLOSED
@@ -70,43 +59,32 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private final TargetContext target;
     private final String peer;
     private final boolean isForDiscovery;
-    private final Effects effects;
-    private final PduDecoder decoder;
+    private final Transport transport;
     private final Shard shard;
     private State state = State.OPENED;
-    private boolean hasDataDigest;
+    private boolean isInitialized;
     private boolean wasRefused;
     private @Nullable Queue queue;
     private @Nullable Command begun;
     private @Nullable Authentication authentication;
     private @Nullable TlsPsk psk;
-
-    /** For commands that begin in the bytes being decoded, if those are plaintext of TLS. */
-    private long plaintextStamp;
-
-    private long stamp;
     private int ticks;
 
     /**
      * @param peer the host's address, for the log
      * @param isForDiscovery whether nothing else is served where it was accepted
      */
-    public ConnectionMachine(
+    public QueueConnection(
             TargetContext target,
             String peer,
             boolean isForDiscovery,
             Shard shard,
-            Effects effects) {
+            Transport transport) {
         this.target = target;
         this.peer = peer;
         this.isForDiscovery = isForDiscovery;
         this.shard = shard;
-        this.effects = effects;
-        this.decoder =
-                new PduDecoder(
-                        this,
-                        target.limits().capsuleBytesMax(),
-                        target.limits().transferBytesMax());
+        this.transport = transport;
     }
 
     /**
@@ -120,18 +98,12 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         return state == State.CONNECTED && authentication != null && !authentication.isRequired();
     }
 
-    /**
-     * Handles bytes read from the socket; the caller releases the buffer.
-     *
-     * @param queueEmpty whether the read emptied the socket's receive queue
-     */
-    public void onRead(ByteBuf in, boolean queueEmpty) {
-        // report the read before stamping the commands in it
-        onReceived(in.readableBytes(), queueEmpty);
-        decoder.decode(in);
+    /** Whether a Connect command has succeeded. */
+    public boolean hasQueue() {
+        return queue != null;
     }
 
-    /** Reports a socket read. With TLS, this and {@link #onPlaintext} replace {@link #onRead}. */
+    /** Reports a read or a poll, as {@link io.ashlar.volume.HostConnection#received} requires. */
     public void onReceived(int bytes, boolean queueEmpty) {
         assert shard.isCurrent();
         Queue open = queue;
@@ -146,33 +118,21 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         return open != null && state == State.CONNECTED ? open.stamp() : 0;
     }
 
-    /**
-     * Handles decrypted bytes; the caller releases the buffer. @param sessionKey the PSK of the TLS
-     * session
-     *
-     * @param readStamp of the read in which the first of its records began
-     */
-    public void onPlaintext(ByteBuf in, TlsPsk sessionKey, long readStamp) {
+    /** The transport's handshake is complete. A connection that ends earlier is not logged. */
+    public void onInitialized() {
+        isInitialized = true;
+    }
+
+    /** The connection has a TLS session with this key. */
+    public void onSecured(TlsPsk sessionKey) {
         psk = sessionKey;
-        plaintextStamp = readStamp;
-        decoder.decode(in);
     }
 
-    /** The socket is closed. */
-    public void onLost(String reason) {
-        drop(reason);
-    }
-
-    /** The socket is writable again. */
+    /** The output is writable again, or drained. */
     public void onWritable() {
         if (queue != null) {
             queue.credit().admit();
         }
-    }
-
-    /** The target shuts down. */
-    public void onShutdown() {
-        drop("target shuts down");
     }
 
     /** A second has passed. */
@@ -184,58 +144,35 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             if (open.isAdmin()) {
                 open.controller().onTick();
             } else if (ticks % POLL_SECONDS == 0) {
-                effects.readNow();
+                transport.readNow();
             }
         } else if (state != State.CONNECTING && ticks > target.limits().connectSeconds()) {
             drop((open == null ? "no queue" : "not authenticated") + " after " + ticks + " s");
         }
     }
 
-    // ---- the stream
+    // ---- commands
 
-    @Override
-    public void onFirstByte() {
-        stamp = psk == null ? stampOfLastRead() : plaintextStamp;
-    }
-
-    @Override
-    public void onHeader(HostPdu pdu, DataArea area) {
+    /**
+     * Begins a command, and chooses the destination of its in-capsule data. Before Connect, it
+     * leaves that choice to the transport.
+     *
+     * @return the protocol violation for which the transport must close the connection, or null
+     */
+    public @Nullable String onHeader(SubmissionEntry entry, long stamp, DataArea area) {
         begun = null;
         Queue open = queue;
-        switch (pdu) {
-            case IcReqPdu _ -> {
-                if (state != State.OPENED) {
-                    terminate(FatalError.SEQUENCE_ERROR, 0, "initialized a second time");
-                }
-            }
-            case CapsuleCmdPdu(var entry) -> {
-                if (state == State.OPENED || state == State.CONNECTING) {
-                    terminate(FatalError.SEQUENCE_ERROR, 0, "command before Connect");
-                } else if (open != null && state == State.CONNECTED) {
-                    begin(open, entry, area);
-                }
-            }
-            case H2cDataPdu data -> {
-                Command command = open == null ? null : open.command(data.commandId());
-                FatalError fault =
-                        command == null
-                                ? FatalError.INVALID_HEADER_FIELD
-                                : command.onDataHeader(data, area);
-                if (fault != null) {
-                    terminate(fault, 0, "unsolicited data");
-                }
-            }
-            case H2cTermReqPdu _ -> area.skip();
+        if (state == State.CONNECTING) {
+            return "command before Connect";
         }
-    }
-
-    private void begin(Queue open, SubmissionEntry entry, DataArea area) {
+        if (open == null || state != State.CONNECTED) {
+            return null;
+        }
         if (isAdmitted()) {
             open.controller().onCommand();
         }
         if (open.isFull()) {
-            terminate(FatalError.SEQUENCE_ERROR, 0, "more commands than the queue has entries");
-            return;
+            return "more commands than the queue has entries";
         }
         Command command = open.begin(entry, stamp);
         begun = command;
@@ -244,28 +181,16 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         } else {
             command.onHeader(area);
         }
+        return null;
     }
 
-    @Override
-    public void onPdu(HostPdu pdu, DataArea area, boolean dataIntact) {
+    /** Starts the command of the last {@link #onHeader}, whose in-capsule data has arrived. */
+    public void onCapsule(SubmissionEntry entry, DataArea area, boolean dataIntact) {
         Queue open = queue;
-        switch (pdu) {
-            case IcReqPdu request -> onInitialize(request);
-            case CapsuleCmdPdu(var entry) -> {
-                if (open == null) {
-                    onConnect(entry, area, dataIntact);
-                } else {
-                    onCommand(open, entry, dataIntact);
-                }
-            }
-            case H2cDataPdu data -> {
-                Command command = open == null ? null : open.command(data.commandId());
-                if (command != null) {
-                    command.onData(area.length(), dataIntact);
-                }
-            }
-            case H2cTermReqPdu(int status, long information) ->
-                    drop("host reports fatal error " + status + " at " + information);
+        if (open == null) {
+            onConnect(entry, area, dataIntact);
+        } else {
+            onCommand(open, entry, dataIntact);
         }
     }
 
@@ -287,47 +212,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
         }
     }
 
-    @Override
-    public void onBroken(FatalError status, int information, String reason) {
-        terminate(status, information, reason);
-    }
-
-    /** Section 3.5: sends a termination request with the error, and closes the connection. */
-    private void terminate(FatalError status, int information, String reason) {
-        if (state != State.CLOSED) {
-            effects.send(new C2hTermReqPdu(status, information), Payload.of(decoder.headerBytes()));
-            drop(reason);
-        }
-    }
-
     // ---- queue setup
-
-    private void onInitialize(IcReqPdu request) {
-        if (request.version() != 0) {
-            terminate(
-                    FatalError.UNSUPPORTED_PARAMETER,
-                    IcReqPdu.PFV,
-                    "PDU format version " + request.version());
-            return;
-        }
-        if (request.hostAlignment() > IcReqPdu.HOST_ALIGNMENT_MAX) {
-            terminate(
-                    FatalError.INVALID_HEADER_FIELD,
-                    IcReqPdu.HPDA,
-                    "data alignment " + request.hostAlignment());
-            return;
-        }
-        moveTo(State.INITIALIZED);
-        hasDataDigest = request.dataDigest();
-        effects.send(
-                new IcRespPdu(
-                        request.headerDigest(),
-                        request.dataDigest(),
-                        target.limits().transferBytesMax()),
-                Payload.EMPTY);
-        effects.configure(request.headerDigest(), request.dataDigest(), request.hostAlignment());
-        decoder.configure(request.headerDigest(), request.dataDigest());
-    }
 
     /** Base specification section 6.3. */
     private void onConnect(SubmissionEntry entry, DataArea area, boolean dataIntact) {
@@ -387,6 +272,9 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     "this node lacks the cluster key for the keys of host "
                             + host
                             + "; 'ashlar status' names it");
+        } else if (keys.tls().isPresent() && target.transport() == TransportType.RDMA) {
+            refuseHost(
+                    entry, host, "must connect with TLS, which RDMA does not have; use NVMe/TCP");
         } else if (keys.tls().isPresent()
                 && (psk == null || !psk.configured().equals(keys.tls().get()))) {
             refuseHost(entry, host, "must connect with TLS and the key of 'ashlar host tls'");
@@ -411,11 +299,10 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
             wasRefused = true;
             LOG.info("NVMe connection from {}: refused to connect: {}", peer, reason);
         }
-        effects.send(
-                new CapsuleRespPdu(new CompletionEntry(result, 0, entry.commandId(), status)),
-                Payload.EMPTY);
+        transport.complete(
+                entry, Payload.EMPTY, new CompletionEntry(result, 0, entry.commandId(), status));
         if (state == State.CONNECTING) {
-            moveTo(State.INITIALIZED);
+            moveTo(State.OPENED);
         }
     }
 
@@ -502,7 +389,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     private void connectIoQueue(
             SubmissionEntry entry, ConnectRequest request, boolean mustAuthenticate) {
         Controller controller = target.controllers().find(request.controllerId());
-        if (controller == null) {
+        if (controller == null || controller.target().transport() != target.transport()) {
             refuseData(
                     entry,
                     ConnectRequest.CONTROLLER_ID,
@@ -569,7 +456,7 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                                 .shard()
                                 .runOrExecute(
                                         () -> events.ping(() -> shard.runOrExecute(answered)));
-        var proof = new ConnectionProof.OutOfBand(events::canPing, ping, effects::readNow);
+        var proof = new ConnectionProof.OutOfBand(events::canPing, ping, transport::readNow);
         return new Queue.Io(connections, connections.openConnection(proof));
     }
 
@@ -588,12 +475,11 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                         slot,
                         request.queueEntries(),
                         request.hasFlowControl(),
-                        hasDataDigest,
-                        effects,
+                        transport,
                         new Credit(
                                 target.limits().inFlightBytesMax(),
                                 target.budget().share(),
-                                effects,
+                                transport,
                                 shard),
                         this::drop,
                         io);
@@ -614,13 +500,11 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     // ---- termination
 
     /** Closes the connection and logs the reason. */
-    private void drop(String reason) {
+    public void drop(String reason) {
         if (state == State.CLOSED) {
             return;
         }
-        boolean wasOpened = state != State.OPENED;
         moveTo(State.CLOSED);
-        decoder.stop();
         Queue open = queue;
         if (open != null) {
             LOG.info(
@@ -631,10 +515,10 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
                     peer,
                     reason);
             open.controller().onLost(open);
-        } else if (wasOpened) {
+        } else if (isInitialized) {
             LOG.info("NVMe connection from {} closed: {}", peer, reason);
         }
-        effects.close();
+        transport.close();
     }
 
     private void moveTo(State next) {
@@ -645,10 +529,8 @@ public final class ConnectionMachine implements PduDecoder.Receiver {
     /** The transitions of the class comment's diagram. */
     static boolean isLegal(State from, State to) {
         return switch (from) {
-            case OPENED -> to == State.INITIALIZED || to == State.CLOSED;
-            case INITIALIZED -> to == State.CONNECTING || to == State.CLOSED;
-            case CONNECTING ->
-                    to == State.CONNECTED || to == State.INITIALIZED || to == State.CLOSED;
+            case OPENED -> to == State.CONNECTING || to == State.CLOSED;
+            case CONNECTING -> to == State.CONNECTED || to == State.OPENED || to == State.CLOSED;
             case CONNECTED -> to == State.CLOSED;
             case CLOSED -> false;
         };
