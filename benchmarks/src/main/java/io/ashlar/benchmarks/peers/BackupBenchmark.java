@@ -24,6 +24,7 @@ final class BackupBenchmark implements Runnable {
     private static final Duration LIMIT = Duration.ofMinutes(30);
     private static final int CHANGES = 1024;
     private static final int WARM_UP_MEBIBYTES = 1024;
+    private static final int POLL_ATTEMPTS = 10;
 
     @Option(names = "--gibibytes", split = ",", description = "The volumes' sizes; default: 1,10.")
     private List<Integer> sizes = List.of(1, 10);
@@ -169,7 +170,7 @@ final class BackupBenchmark implements Runnable {
             Workplace.await(
                     "the snapshots are deleted",
                     LIMIT,
-                    () -> cluster.request("GET", "/v1/snapshots", Map.of()).isEmpty(),
+                    () -> poll("/v1/snapshots").isEmpty(),
                     () -> "");
             cluster.request("DELETE", "/v1/volumes/" + name + "?now=true", Map.of());
             Workplace.sleep(Duration.ofSeconds(10));
@@ -219,12 +220,26 @@ final class BackupBenchmark implements Runnable {
                                 Workplace.await(
                                         "the volume is filled",
                                         LIMIT,
-                                        () ->
-                                                cluster.request("GET", "/v1/restores", Map.of())
-                                                        .isEmpty(),
+                                        () -> poll("/v1/restores").isEmpty(),
                                         () -> "");
                             }));
             return rows;
+        }
+
+        /** Reports and outlasts a Raft election, which a saturated shared disk can cause. */
+        private JsonNode poll(String path) {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return cluster.request("GET", path, Map.of());
+                } catch (BenchmarkException e) {
+                    if (attempt == POLL_ATTEMPTS
+                            || !String.valueOf(e.getMessage()).contains("out_of_touch")) {
+                        throw e;
+                    }
+                    System.err.println("no Raft leader during GET " + path);
+                    Workplace.sleep(Duration.ofSeconds(1));
+                }
+            }
         }
 
         private static String url(Store volume) {
@@ -242,7 +257,7 @@ final class BackupBenchmark implements Runnable {
                     "the policy is idle",
                     LIMIT,
                     () -> {
-                        JsonNode policy = cluster.request("GET", path, Map.of());
+                        JsonNode policy = poll(path);
                         if (policy.hasNonNull("error")) {
                             throw new BenchmarkException(policy.path("error").asString());
                         }
