@@ -62,8 +62,15 @@ public final class HostSchemas {
      * @param host the name by which the cluster knows the host, else the one it connected with
      * @param protocol {@code iscsi} or {@code nvme}
      * @param initiatorPort distinguishes the host's paths to one node
+     * @param transport {@code tcp} or {@code rdma}
      */
-    public record HostPath(String host, int node, String protocol, String initiatorPort) {}
+    public record HostPath(
+            String host, int node, String protocol, String initiatorPort, String transport) {
+        /** Nodes of earlier releases send no transport. */
+        public HostPath {
+            transport = transport == null ? "tcp" : transport;
+        }
+    }
 
     /**
      * The paths that hosts have now.

@@ -76,7 +76,8 @@ public final class NodeSchemas {
             String api,
             @Nullable String nvme,
             List<String> iscsiPortals,
-            List<String> nvmePortals) {
+            List<String> nvmePortals,
+            List<String> nvmeRdmaPortals) {
         /** Nodes of earlier releases send no lists. */
         public Addresses {
             iscsiPortals = iscsiPortals == null ? List.of(iscsi) : List.copyOf(iscsiPortals);
@@ -84,6 +85,7 @@ public final class NodeSchemas {
                     nvmePortals == null
                             ? Stream.ofNullable(nvme).toList()
                             : List.copyOf(nvmePortals);
+            nvmeRdmaPortals = nvmeRdmaPortals == null ? List.of() : List.copyOf(nvmeRdmaPortals);
         }
     }
 

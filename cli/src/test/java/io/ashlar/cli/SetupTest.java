@@ -182,6 +182,15 @@ class SetupTest {
     }
 
     @Test
+    void anRdmaAddressOfAnotherMachineIsRefused() throws IOException {
+        Result result =
+                setUp(1, "cluster", "init", "--voters", VOTERS, "--rdma-address", "198.51.100.77");
+        assertThat(result.errors())
+                .contains("addresses.nvmeRdma", "198.51.100.77:16820", "no such address");
+        assertThat(machine(1).toFile().list()).containsExactly("disk");
+    }
+
+    @Test
     void aPortInUseIsReportedAndNothingIsWritten() throws IOException {
         try (var taken = new ServerSocket(3260 + OFFSET, 1, InetAddress.ofLiteral(NETWORK + 1))) {
             assertThat(init().errors()).contains("addresses.iscsi", "the port is in use");

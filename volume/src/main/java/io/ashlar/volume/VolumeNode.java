@@ -578,13 +578,15 @@ public final class VolumeNode {
             List<Portal> portals = new ArrayList<>();
             ControlState view = metadata.state();
             for (NodeRecord node : view.nodes().values()) {
+                if (protocol != HostProtocol.ISCSI
+                        && ControllerRanges.of(view, node.id()).isEmpty()) {
+                    continue;
+                }
                 List<String> addresses =
                         switch (protocol) {
                             case ISCSI -> node.addresses().iscsiPortals();
-                            case NVME ->
-                                    ControllerRanges.of(view, node.id()).isPresent()
-                                            ? node.addresses().nvmePortals()
-                                            : List.of();
+                            case NVME -> node.addresses().nvmePortals();
+                            case NVME_RDMA -> node.addresses().nvmeRdmaPortals();
                         };
                 for (String address : addresses) {
                     portals.add(Portals.parse(node.id(), address));

@@ -232,6 +232,7 @@ final class FakeLog {
                     Command.UnmapVolume _,
                     Command.MapWithMode _,
                     Command.FenceHost _,
+                    Command.SetRdmaPortals _,
                     Command.CreateProject _,
                     Command.RenameVolume _,
                     Command.LimitVolume _,

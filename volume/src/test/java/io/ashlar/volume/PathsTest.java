@@ -256,6 +256,18 @@ class PathsTest {
                 .isEqualTo(new Portal(new NodeId(1), "fd00::7", 3261));
     }
 
+    @Test
+    void rdmaPortalsAreListedApartFromThoseForTcp() {
+        NodeId node = new NodeId(2);
+        ProcessId process = world.log.newest().nodes().get(node).process();
+        world.log.apply(new Command.SetRdmaPortals(process, List.of("192.0.2.2:4420")));
+        world.run(MILLI);
+        VolumeService service = world.node(1).volumes.service();
+        assertThat(service.portals(HostProtocol.NVME_RDMA))
+                .containsExactly(new Portal(node, "192.0.2.2", 4420));
+        assertThat(service.portals(HostProtocol.NVME)).isEmpty();
+    }
+
     /** A host is warned once that little room is left, and again only after there was more. */
     @Test
     void hostsAreWarnedWhenRoomIsScarce() {

@@ -112,7 +112,11 @@ public final class HostCommand {
         Table table = new Table("HOST", "NODE", "PROTOCOL", "INITIATOR PORT");
         all.paths()
                 .forEach(path ->
-                        table.row(path.host(), path.node(), path.protocol(), path.initiatorPort()));
+                        table.row(
+                                path.host(),
+                                path.node(),
+                                path.protocol() + (path.transport().equals("rdma") ? "/rdma" : ""),
+                                path.initiatorPort()));
         connection.print(json, table::render);
     }
 

@@ -129,6 +129,9 @@ final class NodeSetup {
         lines.add("  iscsi: " + portals(3260));
         lines.add("  nvme: " + portals(4420));
         lines.add("  nvmeDiscovery: " + portals(8009));
+        if (!options.rdmaAddresses.isEmpty()) {
+            lines.add("  nvmeRdma: " + oneOrList(options.portals(options.rdmaAddresses, 4420)));
+        }
         lines.add("  data: " + quoted(options.at(own, 7460)));
         lines.add("  liveness: " + quoted(options.at(own, 7461)));
         lines.add("  raft: " + quoted(options.at(own, SetupOptions.RAFT_PORT)));
@@ -151,7 +154,11 @@ final class NodeSetup {
     }
 
     private String portals(int port) {
-        List<String> portals = options.portals(port).stream().map(NodeSetup::quoted).toList();
+        return oneOrList(options.portals(port));
+    }
+
+    private static String oneOrList(List<String> addresses) {
+        List<String> portals = addresses.stream().map(NodeSetup::quoted).toList();
         return portals.size() == 1 ? portals.getFirst() : "[" + String.join(", ", portals) + "]";
     }
 

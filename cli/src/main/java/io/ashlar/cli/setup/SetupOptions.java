@@ -87,6 +87,14 @@ abstract sealed class SetupOptions {
     List<InetAddress> hostAddresses = new ArrayList<>();
 
     @Option(
+            names = "--rdma-address",
+            paramLabel = "IP",
+            converter = IpAddress.class,
+            description =
+                    "The address of an RDMA interface, to serve NVMe over RDMA; repeat it for each fabric, up to 8 times.")
+    List<InetAddress> rdmaAddresses = new ArrayList<>();
+
+    @Option(
             names = "--metadata",
             paramLabel = "DIRECTORY",
             description = "For the node's identity, Raft log and log; default: ${DEFAULT-VALUE}.")
@@ -123,12 +131,15 @@ abstract sealed class SetupOptions {
 
     /** ADDRESS:PORT for each host address, IPv6 in the short form that hosts display. */
     List<String> portals(int port) {
-        return (hostAddresses.isEmpty() ? List.of(address) : hostAddresses)
-                .stream()
-                        .map(host ->
-                                NetUtil.toSocketAddressString(
-                                        NetUtil.toAddressString(host), port + portOffset))
-                        .toList();
+        return portals(hostAddresses.isEmpty() ? List.of(address) : hostAddresses, port);
+    }
+
+    List<String> portals(List<InetAddress> addresses, int port) {
+        return addresses.stream()
+                .map(host ->
+                        NetUtil.toSocketAddressString(
+                                NetUtil.toAddressString(host), port + portOffset))
+                .toList();
     }
 
     /** ADDRESS:PORT, with the port offset. */

@@ -238,6 +238,8 @@ public final class StatusText {
         a.iscsiPortals()
                 .forEach(portal -> text.append("iscsi        ").append(portal).append('\n'));
         a.nvmePortals().forEach(portal -> text.append("nvme         ").append(portal).append('\n'));
+        a.nvmeRdmaPortals()
+                .forEach(portal -> text.append("nvme/rdma    ").append(portal).append('\n'));
         text.append("data         ").append(a.data()).append('\n');
         text.append("liveness     ").append(a.liveness()).append('\n');
         text.append("raft         ").append(a.raft()).append('\n');

@@ -9,7 +9,6 @@ import { action, badge, card, loaded, pageHeading, volumeAnchor } from "../compo
 import { count } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
-const PROTOCOLS = { iscsi: "iSCSI", nvme: "NVMe/TCP" };
 const VOLUMES_SHOWN = 4;
 
 /** @typedef {{ name: string, host?: Host, paths: HostPath[] }} HostRow without a host if it was never added */
@@ -34,11 +33,11 @@ const pathsTable = new Table({
   noun: "paths",
   empty: "No host is connected.",
   key: (path) => `${path.node} ${path.initiatorPort}`,
-  searchText: (path) => `${path.host} node${path.node} ${PROTOCOLS[path.protocol]} ${path.initiatorPort}`,
+  searchText: (path) => `${path.host} node${path.node} ${protocolName(path)} ${path.initiatorPort}`,
   columns: [
     { title: "Host", kind: "text", cell: (path) => path.host, sortKey: (path) => path.host },
     { title: "Node", cell: (path) => `Node ${path.node}`, sortKey: (path) => path.node },
-    { title: "Protocol", cell: (path) => PROTOCOLS[path.protocol], sortKey: (path) => path.protocol },
+    { title: "Protocol", cell: protocolName, sortKey: protocolName },
     { title: "Initiator port", kind: "text", cell: (path) => html`<code>${path.initiatorPort}</code>` },
   ],
 });
@@ -115,4 +114,9 @@ function volumes({ name, host }) {
     .slice(0, VOLUMES_SHOWN)
     .map(({ volume, lun }) => html`<span class="chip">${volumeAnchor(volume)} LUN ${lun}</span>`);
   return shown.length > 0 ? html`${shown}${moreCount > 0 ? ` and ${moreCount} more` : nothing}` : "None";
+}
+
+/** @param {HostPath} path */
+function protocolName({ protocol, transport }) {
+  return protocol === "iscsi" ? "iSCSI" : `NVMe/${transport.toUpperCase()}`;
 }

@@ -69,9 +69,10 @@ function nodeState({ up, inTouch, adminState, obstacle }) {
 }
 
 /** @param {Node} node */
-function portals({ addresses: { iscsiPortals, nvmePortals } }) {
+function portals({ addresses: { iscsiPortals, nvmePortals, nvmeRdmaPortals } }) {
   return html`<div>iSCSI ${iscsiPortals.join(", ")}</div>
-    ${nvmePortals.length > 0 ? html`<div>NVMe ${nvmePortals.join(", ")}</div>` : nothing}`;
+    ${nvmePortals.length > 0 ? html`<div>NVMe ${nvmePortals.join(", ")}</div>` : nothing}
+    ${nvmeRdmaPortals.length > 0 ? html`<div>NVMe/RDMA ${nvmeRdmaPortals.join(", ")}</div>` : nothing}`;
 }
 
 /** @param {Disk} disk */

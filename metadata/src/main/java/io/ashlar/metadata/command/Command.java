@@ -115,6 +115,13 @@ public sealed interface Command {
     /** Starts or ends the drain of one device. Its node moves the replicas to its other devices. */
     record DrainDevice(NodeId node, DeviceId device, boolean isDraining) implements Version2 {}
 
+    /** Replaces a node's NVMe/RDMA portals. Rejected unless the process is the registered one. */
+    record SetRdmaPortals(ProcessId process, List<String> portals) implements Version2 {
+        public SetRdmaPortals {
+            portals = List.copyOf(portals);
+        }
+    }
+
     /** Gives the cluster its identity; rejected if it has another one. */
     record InitializeCluster(UUID clusterId) implements Command {}
 

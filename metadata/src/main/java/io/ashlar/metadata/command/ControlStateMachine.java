@@ -70,6 +70,7 @@ public final class ControlStateMachine {
             case Command.MoveReplica c -> GroupRules.moveReplica(step, c);
             case Command.NoteScrubs c -> GroupRules.noteScrubs(step, c);
             case Command.DrainDevice c -> NodeRules.drainDevice(step, c);
+            case Command.SetRdmaPortals c -> NodeRules.setRdmaPortals(step, c);
             case Command.RetargetGroup c -> PoolRules.retarget(step, c);
             case Command.SealChap c -> HostRules.sealChap(step, c);
             case Command.ResealChap c -> HostRules.resealChap(step, c);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Commands about the cluster's identity and its nodes. */
 final class NodeRules {
@@ -63,20 +64,9 @@ final class NodeRules {
             return step.rejected(
                     Reason.INVALID, node.id() + ": " + noDomain(node.configuredDomain()));
         }
-        if (Math.max(node.addresses().iscsiPortals().size(), node.addresses().nvmePortals().size())
-                > Limits.PORTALS_MAX) {
-            return step.rejected(
-                    Reason.INVALID,
-                    node.id()
-                            + " lists more than "
-                            + Limits.PORTALS_MAX
-                            + " portals for a protocol; correct its addresses");
-        }
-        String badAddress = badAddress(node.addresses());
-        if (badAddress != null) {
-            return step.rejected(
-                    Reason.INVALID,
-                    node.id() + ": " + Names.quoted(badAddress) + " is not a host:port address");
+        Optional<String> problem = addressProblem(node);
+        if (problem.isPresent()) {
+            return step.rejected(Reason.INVALID, problem.get());
         }
         List<DeviceId> devices = node.devices();
         if (devices.size() > Limits.DEVICES_PER_NODE_MAX) {
@@ -115,13 +105,27 @@ final class NodeRules {
                 }
             }
         }
-        // An administrator's settings survive the registration.
+        // An administrator's settings survive the registration, and so do the RDMA portals, so that
+        // hosts' discovery logs do not change with each restart.
         return step.applied(
                 state.withNode(
                         known == null
                                 ? node
                                 : node.with(known.adminState(), known.settings())
-                                        .withControllerRange(known.controllerRange())));
+                                        .withControllerRange(known.controllerRange())
+                                        .withRdmaPortals(known.addresses().nvmeRdmaPortals())));
+    }
+
+    static Result setRdmaPortals(Step step, Command.SetRdmaPortals command) {
+        NodeRecord known = step.state().nodes().get(command.process().node());
+        if (known == null || !known.process().equals(command.process())) {
+            return step.rejected(
+                    Reason.NOT_FOUND, command.process() + " is not registered; restart the node");
+        }
+        NodeRecord node = known.withRdmaPortals(command.portals());
+        return addressProblem(node)
+                .map(problem -> step.rejected(Reason.INVALID, problem))
+                .orElseGet(() -> step.applied(step.state().withNode(node)));
     }
 
     static Result claimControllerRange(Step step, Command.ClaimControllerRange command) {
@@ -306,16 +310,27 @@ final class NodeRules {
         return step.applied(state.withoutNode(node));
     }
 
-    private static @org.jspecify.annotations.Nullable String badAddress(Addresses addresses) {
+    private static Optional<String> addressProblem(NodeRecord node) {
+        Addresses addresses = node.addresses();
+        if (Stream.of(
+                        addresses.iscsiPortals(),
+                        addresses.nvmePortals(),
+                        addresses.nvmeRdmaPortals())
+                .anyMatch(portals -> portals.size() > Limits.PORTALS_MAX)) {
+            return Optional.of(
+                    node.id()
+                            + " lists more than "
+                            + Limits.PORTALS_MAX
+                            + " portals for a protocol; correct its addresses");
+        }
         List<String> all = new ArrayList<>(addresses.iscsiPortals());
         all.addAll(
                 List.of(addresses.data(), addresses.liveness(), addresses.raft(), addresses.api()));
         all.addAll(addresses.nvmePortals());
-        for (String address : all) {
-            if (!Names.isWord(address, Limits.ADDRESS_MAX)) {
-                return address;
-            }
-        }
-        return null;
+        all.addAll(addresses.nvmeRdmaPortals());
+        return all.stream()
+                .filter(address -> !Names.isWord(address, Limits.ADDRESS_MAX))
+                .findFirst()
+                .map(bad -> node.id() + ": " + Names.quoted(bad) + " is not a host:port address");
     }
 }

@@ -127,6 +127,14 @@ public record NodeRecord(
 
     /** The same process with other portals. */
     public NodeRecord withPortals(List<String> iscsi, List<String> nvme) {
+        return withPortals(iscsi, nvme, addresses.nvmeRdmaPortals());
+    }
+
+    public NodeRecord withRdmaPortals(List<String> rdma) {
+        return withPortals(addresses.iscsiPortals(), addresses.nvmePortals(), rdma);
+    }
+
+    private NodeRecord withPortals(List<String> iscsi, List<String> nvme, List<String> rdma) {
         return new NodeRecord(
                 id,
                 incarnation,
@@ -138,7 +146,8 @@ public record NodeRecord(
                         addresses.liveness(),
                         addresses.raft(),
                         addresses.api(),
-                        nvme),
+                        nvme,
+                        rdma),
                 deviceBytes,
                 adminState,
                 settings,
@@ -232,7 +241,9 @@ public record NodeRecord(
      * @param liveness for leases and heartbeats between nodes
      * @param raft for the consensus engine
      * @param api for administration
-     * @param nvmePortals for hosts with NVMe; empty if it serves none
+     * @param nvmePortals for hosts with NVMe/TCP; empty if it serves none
+     * @param nvmeRdmaPortals for hosts with NVMe over RDMA; empty before format version 2, and not
+     *     part of a registration
      */
     public record Addresses(
             List<String> iscsiPortals,
@@ -240,16 +251,18 @@ public record NodeRecord(
             String liveness,
             String raft,
             String api,
-            List<String> nvmePortals) {
+            List<String> nvmePortals,
+            List<String> nvmeRdmaPortals) {
         public Addresses {
             iscsiPortals = List.copyOf(iscsiPortals);
             nvmePortals = List.copyOf(nvmePortals);
+            nvmeRdmaPortals = List.copyOf(nvmeRdmaPortals);
             Check.argument(!iscsiPortals.isEmpty(), "a node needs an iSCSI portal");
         }
 
         /** For a node with one iSCSI portal, and none for NVMe. */
         public Addresses(String iscsi, String data, String liveness, String raft, String api) {
-            this(List.of(iscsi), data, liveness, raft, api, List.of());
+            this(List.of(iscsi), data, liveness, raft, api, List.of(), List.of());
         }
 
         /** The first iSCSI portal. */

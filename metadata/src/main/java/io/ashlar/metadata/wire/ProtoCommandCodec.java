@@ -98,6 +98,8 @@ public final class ProtoCommandCodec {
             case Command.CreateWithBase c ->
                     message.setCreateWithBase(ProtoBackupCodec.toMessage(c));
             case Command.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
+            case Command.SetRdmaPortals(var process, var portals) ->
+                    message.setSetRdmaPortals(ProtoPortalCodec.toMessage(process, portals));
         }
         return message.build();
     }
@@ -179,6 +181,7 @@ public final class ProtoCommandCodec {
             case SET_BACKUP_STATUS -> ProtoBackupStatusCodec.read(message.getSetBackupStatus());
             case BEGIN_BACKUP -> ProtoBackupStatusCodec.read(message.getBeginBackup());
             case CREATE_WITH_BASE -> ProtoBackupCodec.read(message.getCreateWithBase());
+            case SET_RDMA_PORTALS -> ProtoPortalCodec.read(message.getSetRdmaPortals());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -44,6 +44,7 @@ public final class ProtoStateCodec {
         }
         message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
+        message.addAllRdmaPortals(ProtoPortalCodec.rdmaPortals(state));
         message.addAllVolumeExtras(ProtoVolumeCodec.extras(state));
         ProtoMappingCodec.write(message, state.mappingBook());
         ProtoProjectCodec.write(message, state.projects());
@@ -70,6 +71,7 @@ public final class ProtoStateCodec {
                         state.jobs().withScrubs(ProtoScrubCodec.read(message.getScrubsList())));
         state = ProtoVolumeCodec.withExtras(state, message.getVolumeExtrasList());
         state = ProtoDeviceCodec.withDrainingDevices(state, message.getDrainingDevicesList());
+        state = ProtoPortalCodec.withRdmaPortals(state, message.getRdmaPortalsList());
         return state;
     }
 

@@ -40,4 +40,21 @@ class PortalRulesTest {
         assertThat(register(bad, ONE)).asString().contains("is not a host:port address");
         assertThat(register(ONE, bad)).asString().contains("is not a host:port address");
     }
+
+    @Test
+    void rdmaPortalsAreCheckedAndComeOnlyFromTheRegisteredProcess() {
+        Fixture cluster = Fixture.withPool();
+        var process = Fixture.process(2, 20);
+        cluster.applied(new Command.SetRdmaPortals(process, ONE));
+        cluster.rejected(
+                Outcome.Reason.INVALID, new Command.SetRdmaPortals(process, List.of("two words")));
+        cluster.rejected(
+                Outcome.Reason.INVALID,
+                new Command.SetRdmaPortals(
+                        process, Collections.nCopies(Limits.PORTALS_MAX + 1, "192.0.2.1:4420")));
+        cluster.rejected(
+                Outcome.Reason.NOT_FOUND, new Command.SetRdmaPortals(Fixture.process(2, 19), ONE));
+        cluster.rejected(
+                Outcome.Reason.NOT_FOUND, new Command.SetRdmaPortals(Fixture.process(99, 1), ONE));
+    }
 }

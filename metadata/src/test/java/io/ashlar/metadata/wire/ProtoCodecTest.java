@@ -56,6 +56,8 @@ class ProtoCodecTest {
                             new DeviceId(new UUID(6, 7))),
                     new Command.NoteScrubs(new NodeId(4), SnapshotHistory.scrubMarks()),
                     new Command.DrainDevice(new NodeId(4), new DeviceId(new UUID(6, 7)), true),
+                    new Command.SetRdmaPortals(
+                            new ProcessId(new NodeId(4), 5), List.of("192.0.2.4:4420")),
                     new Command.CreateLabeled(
                             new Command.TakeSnapshots(
                                     List.of(new Command.TakeSnapshots.Part(new VolumeId(1), 2)),

@@ -471,7 +471,9 @@ final class SnapshotHistory {
         state = withModesAndProjects(state);
         state = withBackups(state);
         state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
-        NodeRecord node = Fixture.node(66, 1, "rack", 2);
+        NodeRecord node =
+                Fixture.node(66, 1, "rack", 2)
+                        .withRdmaPortals(List.of("192.0.2.66:4420", "[2001:db8::66]:4420"));
         state =
                 state.withNode(
                         node.withDrainingDevices(new TreeSet<>(node.devices().subList(0, 1))));

@@ -37,6 +37,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 public final class ConfigurationFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
     private static final int VOTERS_MAX = 7;
+    private static final int NVME_RDMA_PORT = 4420;
     private static final int NEARLY_FULL_PERCENT = 85;
     private static final int PLACEMENT_GROUPS_MAX = 4096;
     private static final String UUID_FORM = "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8";
@@ -198,7 +199,19 @@ public final class ConfigurationFile {
 
     /** Optional, because older configurations have only iSCSI. */
     private static Optional<NodeConfiguration.Nvme> nvme(Section section) {
+        List<HostPort> rdma =
+                section.has("nvmeRdma")
+                        ? section.texts(
+                                "nvmeRdma",
+                                "an address such as 192.0.2.1:4420",
+                                Limits.PORTALS_MAX,
+                                text -> HostPort.parse(text, NVME_RDMA_PORT))
+                        : List.of();
         if (!section.has("nvme")) {
+            if (!rdma.isEmpty()) {
+                throw section.wrong(
+                        "nvmeRdma", "needs addresses.nvme; add that, or remove this key");
+            }
             return Optional.empty();
         }
         List<HostPort> queues = portals(section, "nvme");
@@ -210,7 +223,8 @@ public final class ConfigurationFile {
         return Optional.of(
                 new NodeConfiguration.Nvme(
                         queues,
-                        section.has("nvmeDiscovery") ? portals(section, "nvmeDiscovery") : usual));
+                        section.has("nvmeDiscovery") ? portals(section, "nvmeDiscovery") : usual,
+                        rdma));
     }
 
     private static NodeConfiguration.FirstPool pool(@Nullable Section section) {
@@ -321,7 +335,8 @@ public final class ConfigurationFile {
 
     /** Checks constraints between keys, and that directories exist. */
     private static void check(NodeConfiguration configuration, Section top) {
-        checkAddresses(configuration, top);
+        checkDistinct(configuration.addresses().byKey(), top);
+        checkDistinct(configuration.addresses().rdmaByKey(), top);
         if (configuration.ucx().isPresent()
                 && configuration.security() instanceof Security.Tls tls
                 && tls.encryptsData()) {
@@ -378,19 +393,16 @@ public final class ConfigurationFile {
         }
     }
 
-    private static void checkAddresses(NodeConfiguration configuration, Section top) {
+    private static void checkDistinct(Map<String, HostPort> addresses, Section top) {
         Map<InetSocketAddress, String> taken = new LinkedHashMap<>();
-        configuration
-                .addresses()
-                .byKey()
-                .forEach((key, address) -> {
-                    String other = taken.putIfAbsent(address.socketAddress(), key);
-                    if (other != null) {
-                        throw top.wrong(
-                                "addresses." + key,
-                                address + " is also addresses." + other + "; take another port");
-                    }
-                });
+        addresses.forEach((key, address) -> {
+            String other = taken.putIfAbsent(address.socketAddress(), key);
+            if (other != null) {
+                throw top.wrong(
+                        "addresses." + key,
+                        address + " is also addresses." + other + "; take another port");
+            }
+        });
     }
 
     /** A missing directory may be an unmounted disk, so it is never created. */

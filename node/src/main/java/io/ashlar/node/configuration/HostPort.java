@@ -5,8 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 
 /**
- * An IP address and a TCP port. Names are not resolved: an advertised address must not depend on
- * DNS.
+ * An IP address and a port. Names are not resolved: an advertised address must not depend on DNS.
  *
  * @param host IP address as text, IPv6 without brackets
  * @param port 1 to 65535
@@ -53,6 +52,12 @@ public record HostPort(String host, int port) {
                     "port '" + text.substring(colon + 1) + "' is not in 1 to 65535");
         }
         return new HostPort(host, port);
+    }
+
+    /** Like {@link #parse(String)}, but the port may be left out. */
+    static HostPort parse(String text, int defaultPort) {
+        boolean hasPort = text.contains(":") && !text.endsWith("]");
+        return parse(hasPort ? text : text + ":" + defaultPort);
     }
 
     public InetSocketAddress socketAddress() {

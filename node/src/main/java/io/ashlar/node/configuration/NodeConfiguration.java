@@ -104,7 +104,7 @@ public record NodeConfiguration(
             iscsi = List.copyOf(iscsi);
         }
 
-        /** The addresses as recorded in the control state. */
+        /** The addresses with which the node registers. */
         public NodeRecord.Addresses advertised() {
             return new NodeRecord.Addresses(
                     texts(iscsi),
@@ -112,14 +112,20 @@ public record NodeConfiguration(
                     liveness.toString(),
                     raft.toString(),
                     api.toString(),
-                    nvme.map(portals -> texts(portals.queues())).orElse(List.of()));
+                    nvme.map(portals -> texts(portals.queues())).orElse(List.of()),
+                    List.of());
+        }
+
+        /** The RDMA portals, which are registered separately. */
+        public List<String> advertisedRdma() {
+            return texts(List.copyOf(rdmaByKey().values()));
         }
 
         private static List<String> texts(List<HostPort> portals) {
             return portals.stream().map(HostPort::toString).toList();
         }
 
-        /** All of them by their keys below {@code addresses}, such as {@code iscsi[1]}. */
+        /** The TCP addresses by their keys below {@code addresses}, such as {@code iscsi[1]}. */
         public Map<String, HostPort> byKey() {
             Map<String, HostPort> all = new LinkedHashMap<>();
             put(all, "iscsi", iscsi);
@@ -134,6 +140,13 @@ public record NodeConfiguration(
             return all;
         }
 
+        /** Like {@link #byKey}, for RDMA, whose ports are separate from TCP's. */
+        public Map<String, HostPort> rdmaByKey() {
+            Map<String, HostPort> all = new LinkedHashMap<>();
+            nvme.ifPresent(portals -> put(all, "nvmeRdma", portals.rdma()));
+            return all;
+        }
+
         private static void put(Map<String, HostPort> all, String key, List<HostPort> portals) {
             for (int i = 0; i < portals.size(); i++) {
                 all.put(portals.size() == 1 ? key : key + "[" + i + "]", portals.get(i));
@@ -142,15 +155,17 @@ public record NodeConfiguration(
     }
 
     /**
-     * The NVMe/TCP listen addresses.
+     * The NVMe listen addresses.
      *
-     * @param queues the I/O portals, which also serve discovery
+     * @param queues the I/O portals for TCP, which also serve discovery
      * @param discovery the discovery-only portals, by default on the well-known port
+     * @param rdma the portals for RDMA, for both I/O and discovery; may be empty
      */
-    public record Nvme(List<HostPort> queues, List<HostPort> discovery) {
+    public record Nvme(List<HostPort> queues, List<HostPort> discovery, List<HostPort> rdma) {
         public Nvme {
             queues = List.copyOf(queues);
             discovery = List.copyOf(discovery);
+            rdma = List.copyOf(rdma);
         }
     }
 

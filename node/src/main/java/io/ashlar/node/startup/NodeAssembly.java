@@ -350,8 +350,15 @@ public final class NodeAssembly implements AutoCloseable {
                         devices.capacities(),
                         NodeRecord.AdminState.ACTIVE,
                         NodeRecord.Settings.NONE);
+        List<String> rdmaPortals = configuration.addresses().advertisedRdma();
         Registration registration =
-                new Registration(metadata, configuration.cluster(), record, controlShard, fatal);
+                new Registration(
+                        metadata,
+                        configuration.cluster(),
+                        record,
+                        rdmaPortals,
+                        controlShard,
+                        fatal);
         opened("registration", registration.start()::run);
         watch(devices, registration, controlShard);
         opened(
@@ -454,14 +461,15 @@ public final class NodeAssembly implements AutoCloseable {
                 new GracefulShutdown(self, metadata, server, groups, volumes.moves(), clock::nanos)
                         ::run);
         LOG.info(
-                "{} is up: iSCSI on {}{}",
+                "{} is up: iSCSI on {}{}{}",
                 self,
                 String.join(" and ", texts(configuration.addresses().iscsi())),
                 configuration
                         .addresses()
                         .nvme()
                         .map(n -> ", NVMe on " + String.join(" and ", texts(n.queues())))
-                        .orElse(""));
+                        .orElse(""),
+                rdmaPortals.isEmpty() ? "" : ", NVMe/RDMA on " + String.join(" and ", rdmaPortals));
     }
 
     private void startBackups(
@@ -677,7 +685,7 @@ public final class NodeAssembly implements AutoCloseable {
                                                     new NvmeTargetConfig(
                                                             sockets(nvme.queues()),
                                                             sockets(nvme.discovery()),
-                                                            List.of(),
+                                                            sockets(nvme.rdma()),
                                                             NvmeTargetConfig.subsystemNqn(
                                                                     configuration.cluster()),
                                                             limits.inFlightBytesMax(),
@@ -718,8 +726,16 @@ public final class NodeAssembly implements AutoCloseable {
         public List<AssociationId> associations(HostProtocol protocol) {
             return switch (protocol) {
                 case ISCSI -> targets.iscsi().associations();
-                case NVME -> targets.nvme().map(NvmeTarget::associations).orElse(List.of());
+                case NVME -> targets.nvme().map(Local::tcpAssociations).orElse(List.of());
+                case NVME_RDMA ->
+                        targets.nvme().map(NvmeTarget::rdmaAssociations).orElse(List.of());
             };
+        }
+
+        private static List<AssociationId> tcpAssociations(NvmeTarget target) {
+            List<AssociationId> tcp = new ArrayList<>(target.associations());
+            tcp.removeAll(Set.copyOf(target.rdmaAssociations()));
+            return tcp;
         }
 
         @Override

@@ -6,11 +6,15 @@ import io.ashlar.node.OperatorException;
 import io.ashlar.node.configuration.HostPort;
 import io.ashlar.node.configuration.NodeConfiguration;
 import io.ashlar.node.services.MetadataReserve;
+import io.ashlar.nvme.NvmeTarget;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Checks ports and disks before anything is opened, so that common problems give a one-line error
@@ -29,17 +33,39 @@ public final class Preflight {
         configuration
                 .addresses()
                 .byKey()
-                .forEach((key, address) -> port(configuration, key, address));
+                .forEach((key, address) ->
+                        port(configuration, key, address, address.socketAddress()));
+        rdma(configuration);
         Path metadata = configuration.metadataDirectory();
         boolean hasReserve = MetadataReserve.releaseForStart(metadata);
         long bytesMin = hasReserve ? MetadataReserve.FREE_BYTES_MIN : METADATA_BYTES_MIN;
         space(configuration, "metadataDirectory", metadata, bytesMin);
     }
 
-    private static void port(NodeConfiguration configuration, String key, HostPort address) {
+    private static void rdma(NodeConfiguration configuration) {
+        Map<String, HostPort> portals = configuration.addresses().rdmaByKey();
+        // Binding any TCP port shows whether this machine has the address.
+        portals.forEach((key, portal) ->
+                port(
+                        configuration,
+                        key,
+                        portal,
+                        new InetSocketAddress(portal.socketAddress().getAddress(), 0)));
+        Optional<String> problem = portals.isEmpty() ? Optional.empty() : NvmeTarget.rdmaProblem();
+        if (problem.isPresent()) {
+            throw OperatorException.start(
+                    configuration.file() + ": addresses.nvmeRdma: " + problem.get());
+        }
+    }
+
+    private static void port(
+            NodeConfiguration configuration,
+            String key,
+            HostPort address,
+            InetSocketAddress probe) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(address.socketAddress());
+            socket.bind(probe);
         } catch (BindException e) {
             String message = String.valueOf(e.getMessage());
             boolean foreign = message.contains("assign");

@@ -10,6 +10,7 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ControllerRanges;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.OperatorException;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -31,26 +32,31 @@ final class Registration {
     private final MetadataClient metadata;
     private final UUID cluster;
     private NodeRecord record;
+    private final List<String> rdmaPortals;
     private final Shard shard;
     private final Consumer<OperatorException> fatal;
     private boolean hasCaughtUp;
     private boolean submitted;
     private boolean registered;
     private boolean ended;
+    private boolean hasReportedRdma;
     private String lastWarning = "";
 
     /**
+     * @param rdmaPortals registered after the record, once the format version allows it
      * @param fatal called once, on the shard, when this process must exit
      */
     Registration(
             MetadataClient metadata,
             UUID cluster,
             NodeRecord record,
+            List<String> rdmaPortals,
             Shard shard,
             Consumer<OperatorException> fatal) {
         this.metadata = metadata;
         this.cluster = cluster;
         this.record = record;
+        this.rdmaPortals = List.copyOf(rdmaPortals);
         this.shard = shard;
         this.fatal = fatal;
     }
@@ -104,6 +110,22 @@ final class Registration {
         }
         if (isShown && record.hasNvme() && ControllerRanges.of(state, record.id()).isEmpty()) {
             claimControllerRange(state);
+        }
+        if (shown != null && isShown && !shown.addresses().nvmeRdmaPortals().equals(rdmaPortals)) {
+            setRdmaPortals(state);
+        }
+    }
+
+    private void setRdmaPortals(ControlState state) {
+        Command command = new Command.SetRdmaPortals(record.process(), rdmaPortals);
+        if (state.versions().active() < command.formatVersion()) {
+            if (!hasReportedRdma && state.isFounded()) { // a new cluster finalizes by itself
+                hasReportedRdma = true;
+                LOG.warn("hosts cannot discover the RDMA portals until 'ashlar upgrade finalize'");
+            }
+        } else if (!submitted) {
+            submitted = true;
+            metadata.submit(command, shard, _ -> retryLater());
         }
     }
 

@@ -2435,7 +2435,7 @@ components:
         ucxBytes: {type: integer, format: int64, description: Bytes of messages sent by UCX}
     Addresses:
       type: object
-      required: [iscsi, data, liveness, raft, api, iscsiPortals, nvmePortals]
+      required: [iscsi, data, liveness, raft, api, iscsiPortals, nvmePortals, nvmeRdmaPortals]
       properties:
         iscsi: {type: string, description: The first iSCSI portal}
         data: {type: string}
@@ -2444,7 +2444,8 @@ components:
         api: {type: string}
         nvme: {type: [string, 'null'], description: The first NVMe portal; absent if the node does not serve NVMe}
         iscsiPortals: {type: array, items: {type: string}, description: All iSCSI portals}
-        nvmePortals: {type: array, items: {type: string}, description: All NVMe portals}
+        nvmePortals: {type: array, items: {type: string}, description: All NVMe/TCP portals}
+        nvmeRdmaPortals: {type: array, items: {type: string}, description: All NVMe/RDMA portals; empty before format version 2}
     Device:
       type: object
       description: Null values are unknown, because the node does not respond.
@@ -3411,12 +3412,13 @@ components:
     HostPath:
       type: object
       description: An iSCSI session or an NVMe controller.
-      required: [host, node, protocol, initiatorPort]
+      required: [host, node, protocol, initiatorPort, transport]
       properties:
         host: {type: string, description: "The host's name, also if it connected with one of its other NQNs"}
         node: {type: integer}
         protocol: {type: string, enum: [iscsi, nvme]}
         initiatorPort: {type: string, description: 'For iSCSI `NAME,i,0xISID`; for NVMe `nvme:HOSTID/CNTLID`'}
+        transport: {type: string, enum: [tcp, rdma]}
     HostPaths:
       type: object
       required: [paths, silent]

@@ -113,10 +113,31 @@ class ConfigurationFileTest {
                 .contains(
                         new NodeConfiguration.Nvme(
                                 List.of(new HostPort("127.0.0.1", 4420)),
-                                List.of(new HostPort("127.0.0.1", 8009))));
+                                List.of(new HostPort("127.0.0.1", 8009)),
+                                List.of()));
         String both = with.replace(queues, queues + "  nvmeDiscovery: '127.0.0.1:4420'\n");
         assertThatThrownBy(() -> ConfigurationFile.read(write(both)))
                 .hasMessageContaining("is also addresses.nvme;");
+    }
+
+    /** Protects RoCE, where one address and port serve both TCP and RDMA. */
+    @Test
+    void rdmaPortalsHaveTheirOwnPorts() throws IOException {
+        String tcp = "\n  nvme: '127.0.0.1:4420'";
+        assertThat(rdmaPortals("127.0.0.1" + tcp)).containsExactly("127.0.0.1:4420");
+        assertThat(rdmaPortals("['[::1]', '[::1]:4421']" + tcp))
+                .containsExactly("[::1]:4420", "[::1]:4421");
+        assertThatThrownBy(() -> rdmaPortals("[127.0.0.1, '127.0.0.1:4420']" + tcp))
+                .hasMessageContaining("is also addresses.nvmeRdma[0]");
+        assertThatThrownBy(() -> rdmaPortals("0.0.0.0" + tcp))
+                .hasMessageContaining("name one interface");
+        assertThatThrownBy(() -> rdmaPortals("127.0.0.1"))
+                .hasMessageContaining("addresses.nvmeRdma: needs addresses.nvme");
+    }
+
+    private List<String> rdmaPortals(String value) throws IOException {
+        String text = GOOD.replace("voters:\n", "  nvmeRdma: " + value + "\nvoters:\n");
+        return ConfigurationFile.read(write(text)).addresses().advertisedRdma();
     }
 
     /** Protects hosts on two fabrics: each NVMe address gets one discovery port. */

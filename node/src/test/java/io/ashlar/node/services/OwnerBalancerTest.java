@@ -194,8 +194,8 @@ final class OwnerBalancerTest {
         for (VolumeId volume : create(12, 1)) {
             metadata.apply(new Command.MapVolume(new Mapping(HOST, volume, (int) volume.value())));
         }
-        nodes.paths.add(new HostPath(HOST, 1, "iscsi", "a"));
-        nodes.paths.add(new HostPath(HOST, 3, "iscsi", "b"));
+        nodes.paths.add(new HostPath(HOST, 1, "iscsi", "a", "tcp"));
+        nodes.paths.add(new HostPath(HOST, 3, "iscsi", "b", "tcp"));
         run(3);
         assertThat(owned()).containsExactly(7, 0, 5);
     }

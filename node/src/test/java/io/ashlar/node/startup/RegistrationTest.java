@@ -24,7 +24,13 @@ class RegistrationTest {
 
     private Runnable start(UUID cluster) {
         Runnable end =
-                new Registration(metadata, cluster, Fixtures.node(1, 101), shard, fatal::add)
+                new Registration(
+                                metadata,
+                                cluster,
+                                Fixtures.node(1, 101),
+                                List.of(),
+                                shard,
+                                fatal::add)
                         .start();
         shard.run();
         return end;
@@ -73,7 +79,12 @@ class RegistrationTest {
     void registersAgainWithoutADeviceThatHasFailed() {
         Registration registration =
                 new Registration(
-                        metadata, Fixtures.CLUSTER, Fixtures.node(1, 101), shard, fatal::add);
+                        metadata,
+                        Fixtures.CLUSTER,
+                        Fixtures.node(1, 101),
+                        List.of(),
+                        shard,
+                        fatal::add);
         registration.start();
         shard.run();
         shard.fireTimers();
@@ -110,11 +121,8 @@ class RegistrationTest {
     @Test
     void claimsControllerIdsIfItsIdGivesItNone() {
         NodeRecord node = Fixtures.node(64, 164).withNvme("192.0.2.64:4420");
-        new Registration(metadata, Fixtures.CLUSTER, node, shard, fatal::add).start();
-        for (int i = 0; i < 3; i++) {
-            shard.run();
-            shard.fireTimers();
-        }
+        new Registration(metadata, Fixtures.CLUSTER, node, List.of(), shard, fatal::add).start();
+        settle();
         assertThat(ControllerRanges.of(metadata.state(), node.id())).hasValue(63);
     }
 
@@ -140,5 +148,48 @@ class RegistrationTest {
         assertThat(fatal).hasSize(1);
         assertThat(fatal.getFirst()).hasMessageContaining("uses format version " + newer);
         assertThat(metadata.state().nodes().get(new NodeId(1)).incarnation()).isEqualTo(100);
+    }
+
+    /** Protects a rolling upgrade from a new command, and discovery from outdated portals. */
+    @Test
+    void rdmaPortalsFollowTheConfigurationOnceTheUpgradeIsFinalized() {
+        List<String> portals = List.of("192.0.2.1:4420");
+        Runnable end =
+                new Registration(
+                                metadata,
+                                Fixtures.CLUSTER,
+                                Fixtures.node(1, 100),
+                                portals,
+                                shard,
+                                fatal::add)
+                        .start();
+        settle();
+        assertThat(rdmaPortals()).isEmpty();
+        assertThat(metadata.submitted).noneMatch(Command.SetRdmaPortals.class::isInstance);
+
+        metadata.apply(new Command.FinalizeUpgrade(2));
+        settle();
+        assertThat(rdmaPortals()).isEqualTo(portals);
+        end.run();
+        settle();
+        metadata.apply(
+                new Command.Announce(new Command.ReturnNode(Fixtures.node(1, 99)), Build.CURRENT));
+        assertThat(rdmaPortals()).isEqualTo(portals);
+
+        start(Fixtures.CLUSTER);
+        settle();
+        assertThat(rdmaPortals()).isEmpty();
+        assertThat(fatal).isEmpty();
+    }
+
+    private List<String> rdmaPortals() {
+        return metadata.state().nodes().get(new NodeId(1)).addresses().nvmeRdmaPortals();
+    }
+
+    private void settle() {
+        for (int i = 0; i < 3; i++) {
+            shard.run();
+            shard.fireTimers();
+        }
     }
 }

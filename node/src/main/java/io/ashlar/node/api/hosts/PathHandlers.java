@@ -16,7 +16,6 @@ import io.ashlar.volume.HostProtocol;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** The iSCSI sessions and NVMe controllers that hosts have. Needs no leader. */
@@ -75,8 +74,9 @@ public final class PathHandlers {
                         new HostPath(
                                 state.knownName(id.host()),
                                 id.ingress().value(),
-                                protocol.name().toLowerCase(Locale.ROOT),
-                                id.initiatorPort()));
+                                protocol == HostProtocol.ISCSI ? "iscsi" : "nvme",
+                                id.initiatorPort(),
+                                protocol == HostProtocol.NVME_RDMA ? "rdma" : "tcp"));
             }
         }
         paths.sort(ORDER);

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class PathHandlersTest {
     private static final String HOST = "iqn.2001-04.org.example:db";
     private static final String NQN = "nqn.2014-08.org.example:db";
-    private static final HostPath ON_NODE_2 = new HostPath(HOST, 2, "iscsi", HOST + ",i,0x2");
+    private static final HostPath ON_NODE_2 =
+            new HostPath(HOST, 2, "iscsi", HOST + ",i,0x2", "tcp");
 
     /** Node 2 has one path, and node 3 is down. */
     private static final class OnePeer implements Peers {
@@ -61,14 +62,17 @@ class PathHandlersTest {
                 HostProtocol.ISCSI, List.of(new AssociationId("unknown", "unknown,i,0x1", self)));
         fixture.associations.put(
                 HostProtocol.NVME, List.of(new AssociationId(NQN, "nvme:00/1", self)));
+        fixture.associations.put(
+                HostProtocol.NVME_RDMA, List.of(new AssociationId(NQN, "nvme:00/2", self)));
 
         HostPaths all = new PathHandlers(control, fixture.new FakeLocal(), new OnePeer()).all();
 
         assertThat(all.paths())
                 .containsExactly(
-                        new HostPath(HOST, 1, "nvme", "nvme:00/1"),
+                        new HostPath(HOST, 1, "nvme", "nvme:00/1", "tcp"),
+                        new HostPath(HOST, 1, "nvme", "nvme:00/2", "rdma"),
                         ON_NODE_2,
-                        new HostPath("unknown", 1, "iscsi", "unknown,i,0x1"));
+                        new HostPath("unknown", 1, "iscsi", "unknown,i,0x1", "tcp"));
         assertThat(all.silent()).containsExactly(3);
     }
 }
