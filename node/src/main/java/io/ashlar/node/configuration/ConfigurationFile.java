@@ -37,7 +37,7 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 public final class ConfigurationFile {
     private static final int FILE_BYTES_MAX = 1 << 20;
     private static final int VOTERS_MAX = 7;
-    private static final int NVME_RDMA_PORT = 4420;
+    private static final int NVME_PORT = 4420;
     private static final int NEARLY_FULL_PERCENT = 85;
     private static final int PLACEMENT_GROUPS_MAX = 4096;
     private static final String UUID_FORM = "a UUID such as 6ba7b810-9dad-41d1-80b4-00c04fd430c8";
@@ -197,16 +197,15 @@ public final class ConfigurationFile {
         return section.texts(key, ADDRESS_FORM, Limits.PORTALS_MAX, HostPort::parse);
     }
 
+    private static List<HostPort> nvmePortals(Section section, String key) {
+        return section.texts(
+                key, ADDRESS_FORM, Limits.PORTALS_MAX, text -> HostPort.parse(text, NVME_PORT));
+    }
+
     /** Optional, because older configurations have only iSCSI. */
     private static Optional<NodeConfiguration.Nvme> nvme(Section section) {
         List<HostPort> rdma =
-                section.has("nvmeRdma")
-                        ? section.texts(
-                                "nvmeRdma",
-                                "an address such as 192.0.2.1:4420",
-                                Limits.PORTALS_MAX,
-                                text -> HostPort.parse(text, NVME_RDMA_PORT))
-                        : List.of();
+                section.has("nvmeRdma") ? nvmePortals(section, "nvmeRdma") : List.of();
         if (!section.has("nvme")) {
             if (!rdma.isEmpty()) {
                 throw section.wrong(
@@ -214,7 +213,7 @@ public final class ConfigurationFile {
             }
             return Optional.empty();
         }
-        List<HostPort> queues = portals(section, "nvme");
+        List<HostPort> queues = nvmePortals(section, "nvme");
         List<HostPort> usual =
                 queues.stream()
                         .map(portal -> new HostPort(portal.host(), NvmeTargetConfig.DISCOVERY_PORT))

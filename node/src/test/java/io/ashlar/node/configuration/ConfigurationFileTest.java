@@ -123,7 +123,7 @@ class ConfigurationFileTest {
     /** Protects RoCE, where one address and port serve both TCP and RDMA. */
     @Test
     void rdmaPortalsHaveTheirOwnPorts() throws IOException {
-        String tcp = "\n  nvme: '127.0.0.1:4420'";
+        String tcp = "\n  nvme: 127.0.0.1";
         assertThat(rdmaPortals("127.0.0.1" + tcp)).containsExactly("127.0.0.1:4420");
         assertThat(rdmaPortals("['[::1]', '[::1]:4421']" + tcp))
                 .containsExactly("[::1]:4420", "[::1]:4421");
