@@ -14,10 +14,19 @@
 - name: Set up the initiator
   vars:
     cluster: "{{ ashlar_host_status.stdout | from_json }}"
-    all_portals: "{{ cluster.nodes | map(attribute='addresses.' + ashlar_host_protocol + 'Portals') | flatten }}"
+    all_portals: "{{ cluster.nodes | map(attribute='addresses.' + ashlar_host_portal_field, default=[]) | flatten }}"
     portals: "{{ all_portals | select('search', ashlar_host_portal_pattern) | list }}"
   when: ashlar_host_status.rc == 0
   block:
+    - name: Check that the cluster serves NVMe over RDMA
+      ansible.builtin.assert:
+        that: all_portals | length > 0
+        fail_msg: >-
+          The cluster has no RDMA portals. Set ashlar_rdma_addresses for the nodes, and after an upgrade run
+          'ashlar upgrade finalize'.
+        quiet: true
+      when: ashlar_host_uses_rdma
+
     - name: Check that there is a portal to connect to
       ansible.builtin.assert:
         that: portals | length > 0

@@ -1,21 +1,21 @@
 ---
-- name: Install nvme-cli
+- name: Install nvme-cli, and rdma-core if it is needed
   ansible.builtin.apt:
-    name: nvme-cli
+    name: "{{ ['nvme-cli'] + (['rdma-core'] if ashlar_host_uses_rdma else []) }}"
     install_recommends: false
 
-- name: Load nvme-tcp at boot
+- name: Load the transport's module at boot
   ansible.builtin.copy:
     content: |
-      nvme-tcp
+      nvme-{{ ashlar_host_nvme_transport }}
     dest: /etc/modules-load.d/ashlar.conf
     mode: "0644"
 
-# Discovery connects to all portals of all nodes. With a pattern, a unit connects to the selected ones instead.
+# Discovery connects to all portals of all nodes. With a pattern or RDMA, a unit connects to the selected ones instead.
 - name: Name each portal as a discovery controller
   ansible.builtin.blockinfile:
     path: /etc/nvme/discovery.conf
-    state: "{{ 'absent' if ashlar_host_portal_pattern else 'present' }}"
+    state: "{{ 'present' if ashlar_host_nvme_discovers else 'absent' }}"
     create: true
     mode: "0644"
     marker: "# {mark} Ashlar {{ cluster.cluster }}"
@@ -30,26 +30,26 @@
     src: nvme.service.j2
     dest: /etc/systemd/system/{{ ashlar_host_nvme_unit }}
     mode: "0644"
-  when: ashlar_host_portal_pattern | length > 0
+  when: not ashlar_host_nvme_discovers
 
-- name: Remove that unit if all portals are used
+- name: Remove that unit if discovery is used
   ansible.builtin.file:
     path: /etc/systemd/system/{{ item }}{{ ashlar_host_nvme_unit }}
     state: absent
   loop: [multi-user.target.wants/, ""]
-  when: ashlar_host_portal_pattern | length == 0
+  when: ashlar_host_nvme_discovers
 
 - name: Attach the volumes
   when: ashlar_host_attach | bool and not ansible_check_mode
   block:
-    - name: Load nvme-tcp
+    - name: Load the transport's module
       ansible.builtin.command:
-        cmd: modprobe nvme-tcp
-        creates: /sys/module/nvme_tcp
+        cmd: modprobe nvme-{{ ashlar_host_nvme_transport }}
+        creates: /sys/module/nvme_{{ ashlar_host_nvme_transport }}
 
     - name: Connect at boot
       ansible.builtin.systemd:
-        name: "{{ ashlar_host_nvme_unit if ashlar_host_portal_pattern else 'nvmf-autoconnect' }}"
+        name: "{{ 'nvmf-autoconnect' if ashlar_host_nvme_discovers else ashlar_host_nvme_unit }}"
         enabled: true
         daemon_reload: true
 
@@ -61,10 +61,10 @@
     - name: Connect to each portal
       ansible.builtin.command: nvme connect-all
       changed_when: true
-      when: ashlar_host_nvme_missing | length > 0 and ashlar_host_portal_pattern | length == 0
+      when: ashlar_host_nvme_missing | length > 0 and ashlar_host_nvme_discovers
 
     - name: Connect to the selected portals
-      when: ashlar_host_portal_pattern | length > 0
+      when: not ashlar_host_nvme_discovers
       block:
         - name: Run the unit
           ansible.builtin.systemd:

@@ -1,5 +1,10 @@
 ---
+ashlar_host_uses_rdma: "{{ ashlar_host_nvme_transport == 'rdma' }}"
+ashlar_host_portal_field: "{{ 'nvmeRdma' if ashlar_host_uses_rdma else ashlar_host_protocol }}Portals"
+# Discovery over RDMA also lists the TCP portals, and the kernel's multipathing does not prefer RDMA.
+ashlar_host_nvme_discovers: "{{ not ashlar_host_portal_pattern and not ashlar_host_uses_rdma }}"
 ashlar_host_nvme_unit: ashlar-nvme-{{ cluster.cluster }}.service
 ashlar_host_nvme_options: --keep-alive-tmo=5 --reconnect-delay=2 --ctrl-loss-tmo=600
 ashlar_host_nvme_missing: >-
-  {{ portals | map('regex_replace', '^\[?(.*?)\]?:[0-9]+$', 'traddr=\1,') | reject('in', ashlar_host_subsystems.stdout) | list }}
+  {{ portals | map('regex_replace', '^\[?(.*?)\]?:[0-9]+$', ashlar_host_nvme_transport + ' traddr=\1,')
+     | reject('in', ashlar_host_subsystems.stdout) | list }}

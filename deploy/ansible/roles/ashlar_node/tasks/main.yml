@@ -23,6 +23,10 @@
 - name: Check the transport, and install its libraries
   ansible.builtin.import_tasks: prepare_transport.yml
 
+- name: Check the addresses for NVMe over RDMA, and install its libraries
+  ansible.builtin.include_tasks: prepare_rdma_portals.yml
+  when: ashlar_node_rdma_addresses | length > 0
+
 - name: Install the package
   ansible.builtin.import_tasks: package.yml
 

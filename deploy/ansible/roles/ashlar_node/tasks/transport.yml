@@ -1,5 +1,5 @@
 ---
-# Applies ashlar_transport and ashlar_ucx_device. With the defaults it adds no key to the configuration.
+# Applies ashlar_transport, ashlar_ucx_device and ashlar_rdma_addresses. With the defaults it adds no key.
 - name: Read the node's transport settings
   ansible.builtin.import_tasks: read_configuration.yml
 
@@ -24,3 +24,18 @@
     line: "transport: {{ ashlar_transport }}"
   register: ashlar_node_transport_setting
   when: ashlar_node_transport != ashlar_transport
+
+- name: Set the portals for NVMe over RDMA
+  ansible.builtin.replace:
+    path: /etc/ashlar/node.yaml
+    regexp: '^addresses:.*(\n([ \t\r]*\n|#.*\n)*[ \t]+\S.*)*'
+    replace: |-
+      addresses:{% for key, value in ashlar_node_addresses.items() if key != 'nvmeRdma' %}
+
+        {{ key }}: {{ value | to_json }}{% endfor %}{% if portals %}
+
+        nvmeRdma: {{ portals | to_json }}{% endif %}
+  register: ashlar_node_rdma_setting
+  vars:
+    portals: "{{ ashlar_node_rdma_addresses | map('regex_replace', '^(.*:.*)$', '[\\1]') | map('regex_replace', '$', ':4420') | list }}"
+  when: ashlar_rdma_addresses is defined and [ashlar_node_addresses.nvmeRdma | default([])] | flatten != portals

@@ -139,6 +139,8 @@ final class InventoryIT {
                         Map.entry("ashlar_erase_devices=1", "name each device in full"),
                         Map.entry("ashlar_erase_devices=/dev/sd*", "name each device in full"),
                         Map.entry("ashlar_host_addresses=203.0.113.11", "is a list of 1 to 8"),
+                        Map.entry("ashlar_rdma_addresses=203.0.113.11", "is a list of up to 8"),
+                        Map.entry("ashlar_rdma_addresses='[\"ib0\"]'", "not an IP address"),
                         Map.entry("ashlar_disks=/dev/sdb", "ashlar_disks is a list"),
                         Map.entry("ashlar_disks='[{\"path\": \"srv\"}]'", "absolute path"),
                         Map.entry(
@@ -156,11 +158,20 @@ final class InventoryIT {
         assertEachIsRefused(
                 "ashlar_hosts",
                 Map.of(
-                        "ashlar_host_protocol=fc", "iscsi or nvme",
-                        "ashlar_host_attach=flase", "true or false",
-                        "ashlar_host_chap_secret=short", "12 to 128",
-                        "ashlar_host_portal_pattern=203.0", "one regular expression",
-                        "ashlar_host_portal_pattern=(203", "unterminated subpattern"));
+                        "ashlar_host_protocol=fc",
+                        "iscsi or nvme",
+                        "ashlar_host_nvme_transport=roce",
+                        "tcp or rdma",
+                        "ashlar_host_nvme_transport=rdma",
+                        "needs ashlar_host_protocol nvme",
+                        "ashlar_host_attach=flase",
+                        "true or false",
+                        "ashlar_host_chap_secret=short",
+                        "12 to 128",
+                        "ashlar_host_portal_pattern=203.0",
+                        "one regular expression",
+                        "ashlar_host_portal_pattern=(203",
+                        "unterminated subpattern"));
     }
 
     /** Gives each setting to a machine of its own, in one INI inventory. */
