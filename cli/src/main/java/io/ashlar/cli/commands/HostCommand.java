@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class HostCommand {
     private static final String PATH = "/v1/hosts/";
 
-    /** The option of the commands that set or remove secrets. */
+    /** The option of the commands that can lock a host out of a protocol. */
     static final class Force {
         @Option(
                 names = "--force",
@@ -293,13 +293,18 @@ public final class HostCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "HOST", description = "Its initiator name.") String host,
             @Parameters(paramLabel = "NQN", description = "Its NVMe qualified name.") String nqn,
-            @Option(names = "--remove", description = "Remove the NQN.") boolean remove) {
+            @Option(names = "--remove", description = "Remove the NQN.") boolean remove,
+            @Mixin Force force) {
         JsonNode json =
                 connection
                         .client()
                         .change(
                                 remove ? "DELETE" : "PUT",
-                                PATH + ApiClient.segment(host) + "/nqns/" + ApiClient.segment(nqn),
+                                PATH
+                                        + ApiClient.segment(host)
+                                        + "/nqns/"
+                                        + ApiClient.segment(nqn)
+                                        + (remove ? "" : force.query()),
                                 null);
         warnOfLockout(connection, json);
         connection.print(

@@ -1610,7 +1610,7 @@ paths:
       - {$ref: '#/components/parameters/Host'}
       - {name: nqn, in: path, required: true, description: The host's NVMe qualified name (NQN), schema: {type: string}}
     put:
-      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}]
+      parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/DryRun'}, {$ref: '#/components/parameters/ForceLockout'}]
       operationId: addNqn
       tags: [hosts]
       summary: Add an NQN with which a host connects over NVMe.

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class NvmeKeysApiTest extends ApiFixture {
     private static final String NQN = "nqn.2014-08.org.example:h";
     private static final String HOST = "/v1/hosts/" + NQN;
+    private static final String FOR_ANY_HOST =
+            "{\"name\": \"a\", \"bytes\": 4096, \"anyHost\": true}";
     private static final String CHAP = "{\"secret\": \"tell-nobody-1\"}";
 
     private final NvmeKey key = NvmeKey.generate(NvmeKey.Kind.DHCHAP, Nonces.system());
@@ -104,6 +106,32 @@ class NvmeKeysApiTest extends ApiFixture {
         failure(send("DELETE", host + "/dhchap", ""), 409);
         forced("DELETE", host + "/dhchap", "");
         done("DELETE", host + "/chap", "");
+    }
+
+    @Test
+    void chapNeedsForceIfTheHostUsesOnlyVolumesForAnyHost() {
+        done("POST", "/v1/hosts", "{\"name\": \"" + NQN + "\"}");
+        done("POST", "/v1/volumes", FOR_ANY_HOST);
+        assertThat(failure(send("PUT", HOST + "/chap", CHAP), 409).code()).isEqualTo("locks_out");
+        assertThat(record().hasSecrets()).isFalse();
+        forced("PUT", HOST + "/chap", CHAP);
+    }
+
+    @Test
+    void givingAnNqnToAHostWithOnlyChapNeedsForceIfItLosesVolumes() {
+        String host = "/v1/hosts/iqn.x:h";
+        String nqn = host + "/nqns/" + NQN;
+        done("POST", "/v1/hosts", "{\"name\": \"iqn.x:h\"}");
+        done("PUT", host + "/chap", CHAP);
+        done("PUT", nqn, ""); // it has no disks to lose yet
+        done("POST", "/v1/volumes", FOR_ANY_HOST);
+        done("PUT", nqn, ""); // no change
+        done("DELETE", nqn, "");
+        assertThat(failure(send("PUT", nqn, ""), 409).code()).isEqualTo("locks_out");
+        assertThat(metadata.state().nqns()).isEmpty();
+        forced("PUT", nqn, "");
+        done("PUT", host + "/dhchap", body(key));
+        done("PUT", nqn + "2", "");
     }
 
     @Test

@@ -278,4 +278,16 @@ class ProjectsApiTest extends ProjectFixture {
         assertThat(ok(second, "GET", "/v1/audit", "")).isEmpty();
         json(call(second, "POST", "/v1/hosts", "{'name':'h'}", "Idempotency-Key", "k"));
     }
+
+    @Test
+    void chapNeedsForceIfTheHostUsesOnlyVolumesFromOutsideItsProject() throws Exception {
+        String acme = project("acme", "{}");
+        ok(acme, "POST", "/v1/hosts", "{'name':'nqn.2026-01.x'}");
+        volume(ROOT, "boot");
+        ok(ROOT, "PUT", "/v1/hosts/nqn.2026-01.x/volumes/boot", "{}");
+        assertRefused(
+                call(acme, "PUT", "/v1/hosts/nqn.2026-01.x/chap", "{'secret':'tell-nobody-1'}"),
+                409,
+                "locks_out");
+    }
 }

@@ -56,11 +56,11 @@ public final class HostHandlers {
         routes.add(
                 "PUT",
                 "/v1/hosts/{host}/nqns/{nqn}",
-                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), true)));
+                (r, p) -> ApiResponse.ok(addNqn(p.get("host"), p.get("nqn"), r.flag("force"))));
         routes.add(
                 "DELETE",
                 "/v1/hosts/{host}/nqns/{nqn}",
-                (r, p) -> ApiResponse.ok(setNqn(p.get("host"), p.get("nqn"), false)));
+                (r, p) -> ApiResponse.ok(removeNqn(p.get("host"), p.get("nqn"))));
         routes.add(
                 "PUT",
                 "/v1/hosts/{host}/fence",
@@ -132,15 +132,18 @@ public final class HostHandlers {
         return show(name);
     }
 
-    HostSchemas.Host setNqn(String host, String nqn, boolean isIts) {
+    HostSchemas.Host addNqn(String host, String nqn, boolean force) {
         String name = InitiatorName.normalized(host);
-        Command command = new Command.SetNqn(name, nqn, isIts);
-        if (isIts) {
-            control.submit(command);
-        } else {
-            unmapping.submit(
-                    command, state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
-        }
+        new Lockouts(control).checkNewNqn(name, nqn, force);
+        control.submit(new Command.SetNqn(name, nqn, true));
+        return show(name);
+    }
+
+    HostSchemas.Host removeNqn(String host, String nqn) {
+        String name = InitiatorName.normalized(host);
+        unmapping.submit(
+                new Command.SetNqn(name, nqn, false),
+                state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
         return show(name);
     }
 

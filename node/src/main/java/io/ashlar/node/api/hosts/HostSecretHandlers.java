@@ -11,7 +11,6 @@ import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.common.crypt.SealedNvmeKeys;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
-import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostRecord;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
@@ -30,11 +29,13 @@ public final class HostSecretHandlers {
     private final ControlAccess control;
     private final KeyHandlers keys;
     private final HostHandlers hosts;
+    private final Lockouts lockouts;
 
     public HostSecretHandlers(ControlAccess control, KeyHandlers keys, HostHandlers hosts) {
         this.control = control;
         this.keys = keys;
         this.hosts = hosts;
+        this.lockouts = new Lockouts(control);
     }
 
     public void addRoutes(Routes routes) {
@@ -97,16 +98,11 @@ public final class HostSecretHandlers {
         ClusterKeys shared = keys.shared();
         refuseReversed(name, secrets, shared);
         SealedChap sealed = SealedChap.of(shared, name, secrets);
-        if (hasMappings(name)) { // a host without mappings has no disks to lose
-            refuseLockout(name, before -> before.with(sealed), force);
+        if (lockouts.hasVolumesToLose(name)) {
+            lockouts.checkSecrets(name, before -> before.with(sealed), force);
         }
         control.submit(new Command.SealChap(name, sealed));
         return hosts.show(name);
-    }
-
-    private boolean hasMappings(String name) {
-        var luns = control.current().mappings().get(name);
-        return luns != null && !luns.isEmpty();
     }
 
     /** The error does not name the other host, because that would help to guess secrets. */
@@ -124,7 +120,7 @@ public final class HostSecretHandlers {
 
     HostSchemas.Host removeChap(String host, boolean force) {
         String name = InitiatorName.normalized(host);
-        refuseLockout(name, before -> before.withClear(Optional.empty()), force);
+        lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
         control.submit(new Command.SetChap(name, Optional.empty()));
         return hosts.show(name);
     }
@@ -182,53 +178,8 @@ public final class HostSecretHandlers {
         SealedNvmeKeys before =
                 control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
         SealedNvmeKeys after = change.apply(before);
-        refuseLockout(name, known -> known.with(after), force);
+        lockouts.checkSecrets(name, known -> known.with(after), force);
         control.submit(new Command.SetNvmeKeys(name, before, after));
         return hosts.show(name);
-    }
-
-    /** Refuses a change after which the host cannot use a protocol that it has a name for. */
-    private void refuseLockout(String name, UnaryOperator<HostRecord> change, boolean force) {
-        ControlState state = control.current();
-        HostRecord before = state.hosts().get(name);
-        if (before == null || force) {
-            return;
-        }
-        HostRecord after = change.apply(before);
-        boolean isNqn = name.startsWith("nqn.");
-        boolean hasNqn = isNqn || state.nqns().containsValue(name);
-        if (hasNqn && hasOnlyChap(after) && !hasOnlyChap(before)) {
-            throw lockout(
-                    name
-                            + " would have a CHAP secret and no NVMe key, and lose its NVMe disks at its next reconnect",
-                    "'ashlar host dhchap' or 'ashlar host tls'",
-                    "NVMe");
-        }
-        if (!isNqn && hasOnlyNvmeKeys(after) && !hasOnlyNvmeKeys(before)) {
-            throw lockout(
-                    name
-                            + " would have an NVMe key and no CHAP secret, and lose its iSCSI disks at its next login",
-                    "'ashlar host chap'",
-                    "iSCSI");
-        }
-    }
-
-    private static boolean hasOnlyChap(HostRecord host) {
-        return host.hasSecrets() && host.nvme().isEmpty();
-    }
-
-    private static boolean hasOnlyNvmeKeys(HostRecord host) {
-        return !host.hasSecrets() && !host.nvme().isEmpty();
-    }
-
-    private static ApiException lockout(String problem, String commands, String protocol) {
-        return new ApiException(
-                409,
-                "locks_out",
-                "host " + problem,
-                "repeat with --force (force=true in the API); if the host uses "
-                        + protocol
-                        + ", then make the same change with "
-                        + commands);
     }
 }
