@@ -227,7 +227,7 @@ final class DevCluster {
                 return null; // another cluster uses its addresses
             }
             if (status.inTouch()) {
-                nodes().forEach(node -> node.noteKnown(find(status, node) != null, status.index()));
+                nodes.forEach(node -> node.noteKnown(find(status, node) != null, status.index()));
             }
             return status;
         } catch (CliException e) {

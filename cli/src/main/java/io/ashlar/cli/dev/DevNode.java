@@ -2,6 +2,7 @@ package io.ashlar.cli.dev;
 
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.setup.NodeJvm;
+import io.ashlar.common.DurableFile;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,25 +85,34 @@ final class DevNode {
      */
     void noteKnown(boolean isKnown, long index) {
         Path note = isKnown ? joined() : removed();
-        if (Files.exists(note) || !Files.exists(directory)) {
+        if (!Files.exists(directory)) {
             return;
         }
         try {
-            if (isKnown || hadJoinedBy(index)) {
-                Files.writeString(note, Long.toString(index));
+            if (isKnown && isRemoved() && indexIn(removed()).orElse(index) < index) {
+                Files.delete(removed()); // the view that lacked it was an old one
+            }
+            if (!Files.exists(note) && (isKnown || hadJoinedBy(index))) {
+                DurableFile.write(
+                        note,
+                        Long.toString(index).getBytes(StandardCharsets.US_ASCII),
+                        DurableFile.PUBLIC);
             }
         } catch (IOException e) {
             throw CliException.failed(note + " cannot be written: " + e.getMessage());
         }
     }
 
-    /** Earlier releases left the file empty. */
     private boolean hadJoinedBy(long index) throws IOException {
-        if (!Files.exists(joined())) {
-            return false;
-        }
-        String noted = Files.readString(joined()).strip();
-        return !noted.matches("[0-9]{1,18}") || Long.parseLong(noted) <= index;
+        return Files.exists(joined()) && indexIn(joined()).orElse(0) <= index;
+    }
+
+    /** Earlier releases left the markers empty. */
+    private static OptionalLong indexIn(Path marker) throws IOException {
+        String noted = Files.readString(marker).strip();
+        return noted.matches("[0-9]{1,18}")
+                ? OptionalLong.of(Long.parseLong(noted))
+                : OptionalLong.empty();
     }
 
     /**

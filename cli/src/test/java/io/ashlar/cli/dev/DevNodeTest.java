@@ -136,6 +136,21 @@ class DevNodeTest {
         assertThat(node.isRemoved()).isTrue();
     }
 
+    /** Earlier releases left the marker empty, always or after a power cut. */
+    @Test
+    void aNewerViewCorrectsAWrongRemoval() throws IOException {
+        DevNode node = new DevNode(SETTINGS, directory, 2);
+        node.prepare(false);
+        Files.createFile(directory.resolve("node2/joined"));
+        node.noteKnown(false, 3);
+        node.noteKnown(true, 18);
+        assertThat(node.isRemoved()).isFalse();
+
+        node.noteKnown(false, 200);
+        node.noteKnown(true, 18);
+        assertThat(node.isRemoved()).isTrue();
+    }
+
     /** Protects who writes digits in another way: what programs read does not depend on that. */
     @Test
     void theConfigurationIsTheSameInEveryLanguage() throws IOException {
