@@ -5,7 +5,7 @@
 # may use every package in PACKAGES.
 
 PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
-    qemu-system-x86 iproute2 xz-utils zstd sqlite3 shellcheck openssl curl libucx0
+    qemu-system-x86 iproute2 xz-utils zstd sqlite3 shellcheck openssl curl libucx0 librdmacm1 ibverbs-providers
     ansible ansible-lint systemd systemd-container mmdebstrap openssh-client libvirt-clients libxml2-utils)
 
 # Packages that one suite needs. They are installed only for that suite, and for a test that is

@@ -121,6 +121,23 @@ final class Fabric implements AutoCloseable {
         };
     }
 
+    /** Gives the namespace the address of a guest that is off, until the result is closed. */
+    AutoCloseable borrowAddress(int guest) throws IOException, InterruptedException {
+        inside("addr add " + guestAddress(guest) + " dev " + BRIDGE);
+        return () -> {
+            inside("addr del " + guestAddress(guest) + " dev " + BRIDGE);
+            ip("neigh flush dev " + link);
+        };
+    }
+
+    /** Whether the traffic between the guests is dropped. */
+    void separateGuests(boolean areSeparate) throws IOException, InterruptedException {
+        String setting = areSeparate ? "on" : "off";
+        for (int guest = 1; guest <= GUESTS; guest++) {
+            inside("link set " + tap(guest) + " type bridge_slave isolated " + setting);
+        }
+    }
+
     /** Limits the sum of the nodes' traffic to one TCP port, until the result is closed. */
     AutoCloseable limit(int port, long bytesPerSecond) throws IOException, InterruptedException {
         // The nodes' addresses are local, so they reach each other through the loopback device.

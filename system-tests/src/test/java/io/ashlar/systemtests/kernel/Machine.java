@@ -17,6 +17,15 @@ record Machine(List<String> program, List<String> options) {
     /** The mount tag of {@link #withHostFiles}. */
     static final String HOST_FILES = "host";
 
+    /** A script after which {@code chroot /mnt} runs this machine's programs in the guest. */
+    static final String MOUNT_HOST_FILES =
+            """
+            modprobe -a 9pnet_virtio 9p
+            mount -t 9p -o ro,trans=virtio,cache=loose,msize=512000 %s /mnt
+            for directory in dev proc sys run; do mount -o rbind /$directory /mnt/$directory; done
+            """
+                    .formatted(HOST_FILES);
+
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(10);
 
     /**
@@ -55,11 +64,16 @@ record Machine(List<String> program, List<String> options) {
 
     /** The same machine, which can also read this machine's files over 9P. */
     Machine andHostFiles() {
-        List<String> all = new ArrayList<>(options);
-        all.add("-virtfs");
-        all.add(
+        return and(
+                "-virtfs",
                 "local,path=/,readonly=on,security_model=none,multidevs=remap,mount_tag="
                         + HOST_FILES);
+    }
+
+    /** The same machine with more options of QEMU, which override those that every guest has. */
+    Machine and(String... more) {
+        List<String> all = new ArrayList<>(options);
+        all.addAll(List.of(more));
         return new Machine(program, all);
     }
 
@@ -71,7 +85,7 @@ record Machine(List<String> program, List<String> options) {
         options.add("-append");
         options.add(
                 "console=ttyS0 quiet panic=-1 net.ifnames=0 random.trust_cpu=on mitigations=off"
-                        + " tsc=reliable nowatchdog audit=0"
+                        + " tsc=reliable nowatchdog audit=0 no_timer_check"
                         + kernelOptions);
         options.addAll(List.of(devices));
         return options;

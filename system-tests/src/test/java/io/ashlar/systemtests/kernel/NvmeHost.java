@@ -26,7 +26,7 @@ final class NvmeHost {
             round=0
             while [ ! -e /tmp/nvme-enough ]; do
                 round=$((round + 1))
-                fio --name=verify --filename=%s --offset=8m --size=8m --direct=1 \\
+                fio --name=verify --filename=%s --offset=8m --size=%dm --direct=1 \\
                     --ioengine=libaio --rw=randwrite --bs=4k --iodepth=8 --verify=crc32c \\
                     --verify_fatal=1 --do_verify=1 --randseed=$round || { echo "fio: $?"; exit 1; }
                 echo "$round" > /tmp/nvme-rounds.new && mv /tmp/nvme-rounds.new /tmp/nvme-rounds
@@ -123,7 +123,11 @@ final class NvmeHost {
     }
 
     void startLoad(String device) throws IOException, InterruptedException {
-        run(LOAD.formatted(device));
+        startLoad(device, 8);
+    }
+
+    void startLoad(String device, int roundMib) throws IOException, InterruptedException {
+        run(LOAD.formatted(device, roundMib));
     }
 
     /**

@@ -43,14 +43,13 @@ final class SoftRoceIT {
         run(
                 """
                 set -e
-                modprobe -a 9pnet_virtio 9p dummy crc32_generic rdma_rxe
-                mount -t 9p -o ro,trans=virtio,cache=loose,msize=512000 %s /mnt
-                for directory in dev proc sys run; do mount -o rbind /$directory /mnt/$directory; done
+                %s
+                modprobe -a dummy crc32_generic rdma_rxe
                 ip addr add %s/24 dev dummy0
                 ip link set dummy0 up
                 chroot /mnt rdma link add rxe0 type rxe netdev dummy0
                 """
-                        .formatted(Machine.HOST_FILES, ADDRESS));
+                        .formatted(Machine.MOUNT_HOST_FILES, ADDRESS));
     }
 
     @AfterAll
