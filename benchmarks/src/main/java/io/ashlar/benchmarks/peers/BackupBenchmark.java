@@ -226,7 +226,7 @@ final class BackupBenchmark implements Runnable {
             return rows;
         }
 
-        /** Reports and outlasts a Raft election, which a saturated shared disk can cause. */
+        /** Reports and outlasts a Raft election, which an overloaded machine can cause. */
         private JsonNode poll(String path) {
             for (int attempt = 1; ; attempt++) {
                 try {
