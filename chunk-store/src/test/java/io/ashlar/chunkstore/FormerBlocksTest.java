@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ashlar.chunkstore.journal.PowerCut;
 import io.ashlar.chunkstore.rocks.FormerDevice;
 import io.ashlar.common.BlockRange;
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.RandomSource;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What versions 1 and 2 stored is moved to where new blocks go. Whatever comes in between, nobody
@@ -64,6 +67,12 @@ class FormerBlocksTest {
         assertThat(device.chunks(PG, Optional.empty(), 2 * CHUNKS)).hasSize(CHUNKS);
     }
 
+    private void overwrite(TestDevice device, int chunk) {
+        seeds[chunk] += 1000;
+        StoreOp op = new StoreOp.Copy(PG, range(chunk), blocks(CHUNK_BLOCKS, seeds[chunk]));
+        assertThat(device.write(op)).isEqualTo(WriteResult.DURABLE);
+    }
+
     private static void awaitEnd(TestDevice device) {
         while (device.device.formerBytes() > 0) {
             assertThat(device.device.failure()).isEmpty();
@@ -71,24 +80,24 @@ class FormerBlocksTest {
         }
     }
 
-    /** All is moved while hosts write, and the device then has the newest version. */
-    @Test
-    void whatWasStoredIsMovedWhileHostsWrite() throws Exception {
-        try (TestDevice device = new TestDevice(config(directory))) {
+    /** All is moved while hosts write, and the device then has the active version. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "2, 5"})
+    void whatWasStoredIsMovedWhileHostsWrite(int format, int deviceVersion) throws Exception {
+        FormatVersion active = format == 1 ? FormatVersion.OLDEST : FormatVersion.NEWEST;
+        try (TestDevice device = new TestDevice(config(directory), _ -> false, () -> active)) {
             assertThat(device.device.formerBytes()).isPositive();
             RandomSource random = RandomSource.seeded(1);
             for (int i = 0; i < 200 && device.device.formerBytes() > 0; i++) {
-                int chunk = random.nextInt(CHUNKS);
-                seeds[chunk] += 1000;
-                StoreOp op = new StoreOp.Copy(PG, range(chunk), blocks(CHUNK_BLOCKS, seeds[chunk]));
-                assertThat(device.write(op)).isEqualTo(WriteResult.DURABLE);
+                overwrite(device, random.nextInt(CHUNKS));
             }
             verify(device);
             awaitEnd(device);
+            overwrite(device, 0); // the version rises at a commit
             verify(device);
         }
         assertThat(Files.readString(directory.resolve("ashlar-device")))
-                .startsWith("ashlar-device 4\n");
+                .startsWith("ashlar-device " + deviceVersion + "\n");
         try (TestDevice device = new TestDevice(config(directory))) {
             assertThat(device.device.formerBytes()).isZero();
             verify(device);
