@@ -34,6 +34,8 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.ProjectAmounts;
@@ -913,6 +915,47 @@ public sealed interface Command {
     record CreateWithBase(Command creation, ExternalBase base, JobStamp stamp) implements Version2 {
         public CreateWithBase {
             checkIsNoRequest(creation);
+        }
+    }
+
+    /**
+     * Adds or replaces a mirror peer.
+     *
+     * @param expected its present record; empty if it must be new
+     */
+    record SetMirrorPeer(MirrorPeer peer, Optional<MirrorPeer> expected) implements Version2 {}
+
+    /** Revokes a peer's token. Its mirrors stay, and fail until it is paired again. */
+    record DeleteMirrorPeer(String name) implements Version2 {}
+
+    /**
+     * Creates this cluster's side of a mirror.
+     *
+     * @param volumes of a source, with their keys; empty for a destination
+     * @param pool of the destination's volumes
+     */
+    record CreateMirror(
+            String name,
+            UUID id,
+            String peer,
+            SortedMap<VolumeId, UUID> volumes,
+            String pool,
+            Mirror.Settings settings)
+            implements Version2 {}
+
+    /**
+     * Changes a mirror.
+     *
+     * @param expectedRevision 0 for any
+     * @param held behind a barrier, the access epochs at which the owners hold; otherwise empty
+     */
+    record ChangeMirror(
+            UUID mirror, long expectedRevision, SortedMap<VolumeId, Long> held, MirrorChange change)
+            implements Version2 {
+        public ChangeMirror {
+            if (change instanceof MirrorChange.AddCopy add) {
+                checkIsNoRequest(add.creation());
+            }
         }
     }
 

@@ -34,6 +34,9 @@ final class Constraints {
         if (refusal == null) {
             refusal = FillRules.refusal(step, after);
         }
+        if (refusal == null) {
+            refusal = MirrorConstraints.refusal(step, after);
+        }
         return refusal != null ? refusal : new Result(after, result.outcome());
     }
 

@@ -151,6 +151,10 @@ public final class ControlStateMachine {
             case Command.DeleteBackupPolicy c -> BackupRules.deletePolicy(step, c);
             case Command.SetBackupStatus c -> BackupRules.setStatus(step, c);
             case Command.BeginBackup c -> BackupRules.begin(step, c);
+            case Command.SetMirrorPeer c -> MirrorPeerRules.set(step, c);
+            case Command.DeleteMirrorPeer c -> MirrorPeerRules.delete(step, c);
+            case Command.CreateMirror c -> MirrorRules.create(step, c);
+            case Command.ChangeMirror c -> MirrorRules.change(step, c);
             case Command.CreateWithBase c -> FillRules.create(step, c);
             case Command.CreateToken c -> AccessRules.createToken(step, c.token());
             case Command.IssueToken c -> AccessRules.issueToken(step, c);

@@ -54,7 +54,15 @@ final class ImportRules {
 
     /** Why a volume cannot be changed otherwise now; null if it is not being imported. */
     static @Nullable Result importInProgress(Step step, VolumeRecord volume) {
-        return step.state().imports().running().containsKey(volume.id())
+        boolean isRunning = step.state().imports().running().containsKey(volume.id());
+        if (isRunning && step.state().mirrors().isStandby(volume.id())) {
+            return step.rejected(
+                    Reason.IN_USE,
+                    "volume "
+                            + volume.name()
+                            + " is receiving a point of its mirror; try again when that is complete");
+        }
+        return isRunning
                 ? step.rejected(
                         Reason.IN_USE,
                         "volume "

@@ -75,6 +75,7 @@ final class ProjectScope {
                 state.recovery(),
                 state.access(),
                 state.backups().repositories(),
+                state.mirrors(),
                 state.projects());
     }
 

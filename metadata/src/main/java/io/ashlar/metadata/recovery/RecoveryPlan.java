@@ -15,6 +15,7 @@ import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
@@ -109,6 +110,7 @@ public final class RecoveryPlan {
         cancelJobs(nowMillis);
         beginSeries(nowMillis);
         conclude();
+        old.mirrors().all().values().forEach(this::checkMirror);
     }
 
     private long highestEpoch() {
@@ -310,6 +312,18 @@ public final class RecoveryPlan {
             BackupPolicy renewed =
                     policy.with(BackupStatus.begin(series, nowMillis), state.index());
             state = state.withBackups(state.backups().withPolicy(policy.name(), renewed));
+        }
+    }
+
+    /** The points of a held volume may be incomplete, or reclaimed. */
+    private void checkMirror(Mirror mirror) {
+        if (mirror.volumes().keySet().stream().anyMatch(state.recovery()::holds)) {
+            if (mirror.transfer().isPresent()) {
+                mirror.volumes()
+                        .keySet()
+                        .forEach(id -> state = state.withImports(state.imports().ended(id)));
+            }
+            state = state.withMirrors(state.mirrors().with(mirror.recovered()));
         }
     }
 

@@ -41,6 +41,7 @@ import java.util.UUID;
  * @param mappingBook the modes of mappings, and fenced hosts
  * @param projects with their quotas and hosts
  * @param backups repositories, policies, and the external bases of volumes
+ * @param mirrors and their peers
  */
 public record ControlState(
         long index,
@@ -66,7 +67,8 @@ public record ControlState(
         Access access,
         MappingBook mappingBook,
         Projects projects,
-        BackupBook backups) {
+        BackupBook backups,
+        MirrorBook mirrors) {
     private static final UUID NO_CLUSTER = new UUID(0, 0);
     private static final ControlState INITIAL =
             new ControlState(
@@ -93,7 +95,8 @@ public record ControlState(
                     Access.EMPTY,
                     MappingBook.EMPTY,
                     Projects.EMPTY,
-                    BackupBook.EMPTY);
+                    BackupBook.EMPTY,
+                    MirrorBook.EMPTY);
 
     /** The state before the first command: no cluster yet, nothing in it. */
     public static ControlState initial() {
@@ -156,9 +159,16 @@ public record ControlState(
         return false;
     }
 
-    /** Whether a volume is being imported or filled, so that it cannot have a snapshot. */
+    /** Whether an import, a restore or a mirror writes the volume, so that schedules skip it. */
     public boolean isIncomplete(VolumeId volume) {
-        return imports.running().containsKey(volume) || backups.bases().containsKey(volume);
+        return imports.running().containsKey(volume)
+                || backups.bases().containsKey(volume)
+                || mirrors.isStandby(volume);
+    }
+
+    /** Whether no host may see a volume, whatever its mappings. */
+    public boolean isOffline(VolumeId volume) {
+        return recovery.holds(volume) || mirrors.isStandby(volume);
     }
 
     public Optional<Pool> poolNamed(String name) {
@@ -439,6 +449,12 @@ public record ControlState(
         return next.done();
     }
 
+    public ControlState withMirrors(MirrorBook others) {
+        Draft next = new Draft(this);
+        next.mirrors = others;
+        return next.done();
+    }
+
     private static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
         TreeMap<K, V> copy = new TreeMap<>(map);
         copy.put(key, value);
@@ -477,6 +493,7 @@ public record ControlState(
         MappingBook mappingBook;
         Projects projects;
         BackupBook backups;
+        MirrorBook mirrors;
 
         Draft(ControlState from) {
             index = from.index;
@@ -503,6 +520,7 @@ public record ControlState(
             mappingBook = from.mappingBook;
             projects = from.projects;
             backups = from.backups;
+            mirrors = from.mirrors;
         }
 
         ControlState done() {
@@ -530,7 +548,8 @@ public record ControlState(
                     access,
                     mappingBook,
                     projects,
-                    backups);
+                    backups,
+                    mirrors);
         }
     }
 }

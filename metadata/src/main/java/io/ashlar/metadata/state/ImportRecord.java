@@ -33,10 +33,12 @@ public record ImportRecord(UUID stream, long base, boolean isChecked, long posit
 
     /**
      * Whether an initiator port may access the volume: during an import only that import may, and
-     * an ended import never may.
+     * an ended import never may. Hosts may access a mirrored volume only on its source.
      */
     public static boolean permits(ControlState view, VolumeId volume, String initiatorPort) {
         ImportRecord running = view.imports().running().get(volume);
-        return running == null ? !isImport(initiatorPort) : initiatorPort.equals(running.host());
+        return running == null
+                ? !isImport(initiatorPort) && !view.mirrors().isStandby(volume)
+                : initiatorPort.equals(running.host());
     }
 }

@@ -141,5 +141,17 @@ public final class Limits {
     /** Volumes that are being filled from a backup or an image. */
     public static final int EXTERNAL_BASES_MAX = 512;
 
+    public static final int MIRROR_PEERS_MAX = 16;
+    public static final int MIRROR_ADDRESSES_MAX = 16;
+    public static final int MIRRORS_MAX = 256;
+    public static final int VOLUMES_PER_MIRROR_MAX = 64;
+
+    /** A source takes no further point while it has this many. */
+    public static final int MIRROR_POINTS_MAX = 16;
+
+    public static final int RPO_SECONDS_MIN = 10;
+    public static final int RPO_SECONDS_MAX = 7 * 86_400;
+    public static final int MIRROR_RATE_MIN = 64 << 10;
+
     private Limits() {}
 }

@@ -102,7 +102,8 @@ public final class ProjectView {
                 new BackupBook(
                         Collections.emptySortedMap(),
                         Collections.emptySortedMap(),
-                        ofOwnVolumes(state.backups().bases())));
+                        ofOwnVolumes(state.backups().bases())),
+                MirrorBook.of(List.of(), ofOwnVolumes(state.mirrors().byVolume()).values()));
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {

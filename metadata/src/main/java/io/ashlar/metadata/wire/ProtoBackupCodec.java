@@ -110,13 +110,13 @@ final class ProtoBackupCodec {
                 sealed(message.getSecrets()));
     }
 
-    private static Proto.Sealed.Builder toMessage(Sealed sealed) {
+    static Proto.Sealed.Builder toMessage(Sealed sealed) {
         return Proto.Sealed.newBuilder()
                 .setKey(sealed.key().value())
                 .setBox(ByteString.copyFrom(sealed.box().toByteArray()));
     }
 
-    private static Sealed sealed(Proto.Sealed message) {
+    static Sealed sealed(Proto.Sealed message) {
         return new Sealed(new KeyId(message.getKey()), Payload.of(message.getBox().toByteArray()));
     }
 

@@ -97,6 +97,13 @@ public final class ProtoCommandCodec {
                     message.setBeginBackup(ProtoBackupStatusCodec.toMessage(c));
             case Command.CreateWithBase c ->
                     message.setCreateWithBase(ProtoBackupCodec.toMessage(c));
+            case Command.SetMirrorPeer c ->
+                    message.setSetMirrorPeer(ProtoMirrorCommandCodec.encode(c));
+            case Command.CreateMirror c ->
+                    message.setCreateMirror(ProtoMirrorCommandCodec.encode(c));
+            case Command.ChangeMirror c ->
+                    message.setChangeMirror(ProtoMirrorCommandCodec.encode(c));
+            case Command.DeleteMirrorPeer(var name) -> message.setDeleteMirrorPeer(name);
             case Command.DrainDevice c -> message.setDrainDevice(ProtoDeviceCodec.toMessage(c));
             case Command.SetRdmaPortals(var process, var portals) ->
                     message.setSetRdmaPortals(ProtoPortalCodec.toMessage(process, portals));
@@ -182,6 +189,10 @@ public final class ProtoCommandCodec {
             case BEGIN_BACKUP -> ProtoBackupStatusCodec.read(message.getBeginBackup());
             case CREATE_WITH_BASE -> ProtoBackupCodec.read(message.getCreateWithBase());
             case SET_RDMA_PORTALS -> ProtoPortalCodec.read(message.getSetRdmaPortals());
+            case SET_MIRROR_PEER -> ProtoMirrorCommandCodec.decode(message.getSetMirrorPeer());
+            case CREATE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getCreateMirror());
+            case CHANGE_MIRROR -> ProtoMirrorCommandCodec.decode(message.getChangeMirror());
+            case DELETE_MIRROR_PEER -> new Command.DeleteMirrorPeer(message.getDeleteMirrorPeer());
             case KIND_NOT_SET -> throw new WireFormatException("a command without a kind");
         };
     }

@@ -49,6 +49,7 @@ public final class ProtoStateCodec {
         ProtoMappingCodec.write(message, state.mappingBook());
         ProtoProjectCodec.write(message, state.projects());
         ProtoBackupCodec.write(message, state.backups());
+        ProtoMirrorCodec.write(message, state.mirrors());
         return message.build();
     }
 
@@ -63,6 +64,7 @@ public final class ProtoStateCodec {
         state = state.withMappingBook(ProtoMappingCodec.read(message));
         state = state.withProjects(ProtoProjectCodec.read(message));
         state = state.withBackups(ProtoBackupCodec.read(message, state));
+        state = state.withMirrors(ProtoMirrorCodec.read(message, state));
         for (Proto.PoolChanges changes : message.getPoolChangesList()) {
             state = state.withPool(changed(state, changes), List.of());
         }

@@ -15,6 +15,9 @@ import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Hold;
+import io.ashlar.metadata.state.ImportBook;
+import io.ashlar.metadata.state.ImportRecord;
+import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.Recovery;
 import io.ashlar.metadata.state.StateBackup;
@@ -24,12 +27,14 @@ import io.ashlar.metadata.state.Survey.Replica;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.wire.BackupCodec;
 import io.ashlar.metadata.wire.BackupSamples;
+import io.ashlar.metadata.wire.MirrorSamples;
 import io.ashlar.metadata.wire.SnapshotCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** A saved state never outranks what the disks show. Chunk 1 of the volume is in group 0. */
@@ -127,6 +132,28 @@ class RecoveryPlanTest {
         assertThat(status.series()).isNotEqualTo(BackupSamples.SERIES);
         assertThat(status.last()).isEmpty();
         assertThat(book.bases()).containsValue(BackupSamples.BASE);
+    }
+
+    @Test
+    void aMirrorKeepsItsPointsUnlessAVolumeIsHeld() {
+        ControlState old =
+                cluster.state()
+                        .withMirrors(MirrorSamples.book(db))
+                        .withImports(
+                                ImportBook.EMPTY.with(
+                                        db, new ImportRecord(new UUID(7, 8), 0, true, 0)));
+        Survey complete = survey(1, replica(1, GROUP, epoch, 9, new Layer(db, 1, 1)));
+        assertThat(plan(old, false, complete).state().mirrors()).isEqualTo(old.mirrors());
+
+        for (RecoveryPlan plan :
+                List.of(
+                        plan(old, true, complete),
+                        plan(old, false, survey(1, learner(1, epoch, 9))))) {
+            Mirror mirror = plan.state().mirrors().all().get("shop");
+            assertThat(mirror.points()).isEmpty();
+            assertThat(mirror.role()).isEqualTo(Mirror.Role.DESTINATION);
+            assertThat(plan.state().imports().running()).isEmpty();
+        }
     }
 
     @Test

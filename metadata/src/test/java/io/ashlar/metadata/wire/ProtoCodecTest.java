@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Protects the formats of {@code control.proto}; {@code -Dgolden.update=true} writes the file. */
@@ -43,7 +44,7 @@ class ProtoCodecTest {
     private static final Path GOLDEN = Path.of("src/test/resources/golden/commands-proto.txt");
 
     /** At least one of each kind, with no field at its default. */
-    private static final List<Command.Version2> SAMPLES =
+    private static final List<Command.Version2> OWN_SAMPLES =
             List.of(
                     new Command.IssueToken(
                             new ApiToken("ci", Role.OPERATOR, "c".repeat(64), 1000, 2000, "alice"),
@@ -133,6 +134,9 @@ class ProtoCodecTest {
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),
                     new Command.RaiseInSyncMin(1));
+
+    private static final List<Command.Version2> SAMPLES =
+            Stream.concat(OWN_SAMPLES.stream(), MirrorSamples.commands()).toList();
 
     private static ByteBuf encoded(Command command) {
         ByteBuf out = Unpooled.buffer();

@@ -470,6 +470,7 @@ final class SnapshotHistory {
         state = withVolumeExtras(state);
         state = withModesAndProjects(state);
         state = withBackups(state);
+        state = state.withMirrors(MirrorSamples.book(state.volumes().lastKey()));
         state = state.withJobs(state.jobs().withScrubs(scrubMarks()));
         NodeRecord node =
                 Fixture.node(66, 1, "rack", 2)

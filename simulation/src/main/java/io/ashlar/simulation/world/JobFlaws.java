@@ -147,6 +147,7 @@ final class JobFlaws {
                 state.access(),
                 state.mappingBook(),
                 state.projects(),
-                state.backups());
+                state.backups(),
+                state.mirrors());
     }
 }

@@ -35,7 +35,7 @@ public final class Visibility {
         view.mappingsOf(host)
                 .forEach((lun, mapping) -> {
                     VolumeRecord volume = view.volumes().get(mapping.volume());
-                    if (volume != null && !view.recovery().holds(volume.id())) {
+                    if (volume != null && !view.isOffline(volume.id())) {
                         visible.put(lun, info(view, volume, MappingTarget.of(mapping)));
                         mapped.add(volume.id());
                     }
@@ -43,7 +43,7 @@ public final class Visibility {
         for (VolumeRecord volume : view.volumes().values()) {
             if (volume.anyHostLun() >= 0
                     && !mapped.contains(volume.id())
-                    && !view.recovery().holds(volume.id())) {
+                    && !view.isOffline(volume.id())) {
                 visible.putIfAbsent(
                         volume.anyHostLun(), info(view, volume, MappingTarget.ANY_HOST));
             }
@@ -57,7 +57,7 @@ public final class Visibility {
             ImportRecord running = view.imports().running().get(volume.id());
             return running != null && running.host().equals(host);
         }
-        if (view.recovery().holds(volume.id()) || isFenced(view, host)) {
+        if (view.isOffline(volume.id()) || isFenced(view, host)) {
             return false;
         }
         if (volume.anyHostLun() >= 0) {

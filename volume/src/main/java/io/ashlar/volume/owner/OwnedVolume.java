@@ -481,6 +481,7 @@ final class OwnedVolume implements PartIssuer.Decisions {
 
     /** Resumes after a layer change was applied or abandoned. */
     void endBarrier() {
+        fence.forgetEndedImports(id);
         barrier = null;
         resume();
     }

@@ -1,6 +1,8 @@
 package io.ashlar.volume.owner;
 
 import io.ashlar.common.ProcessId;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.volume.owner.FenceRules.Rule;
 import io.ashlar.volume.wire.HandOver;
 import io.ashlar.volume.wire.Stamp;
@@ -114,6 +116,19 @@ final class VolumeFence {
             floorAt = Math.max(floorAt, host.newestMark());
             hosts.remove(host.name);
         }
+    }
+
+    /**
+     * A mirror imports under a new name in every cycle, which would soon push real hosts over the
+     * limit. An ended import needs no marks, since it is never admitted again.
+     */
+    void forgetEndedImports(VolumeId volume) {
+        hosts.values()
+                .removeIf(host ->
+                        ImportRecord.isImport(host.name)
+                                && host.isIdle()
+                                && !ImportRecord.permits(
+                                        context.metadata().state(), volume, host.name));
     }
 
     /** Invalidates earlier tickets on other paths or, for a reset, on all paths. */

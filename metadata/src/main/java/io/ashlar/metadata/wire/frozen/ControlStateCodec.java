@@ -22,6 +22,7 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.Member;
+import io.ashlar.metadata.state.MirrorBook;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
@@ -255,7 +256,8 @@ public final class ControlStateCodec {
                 version >= VERSION_WITH_ACCESS ? AccessCodec.read(in) : Access.EMPTY,
                 MappingBook.EMPTY,
                 Projects.EMPTY,
-                BackupBook.EMPTY);
+                BackupBook.EMPTY,
+                MirrorBook.EMPTY);
     }
 
     private static void readReservations(ByteBuf in, Map<VolumeId, VolumeRecord> volumes) {

@@ -1,0 +1,67 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.VolumeRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps other commands from breaking a mirror; see {@link Constraints}. */
+final class MirrorConstraints {
+    private MirrorConstraints() {}
+
+    @SuppressWarnings("ReferenceEquality") // an unchanged component is the same instance
+    static @Nullable Result refusal(Step step, ControlState after) {
+        ControlState before = step.state();
+        if (before.mirrors() != after.mirrors()) {
+            return null;
+        }
+        for (var each : before.mirrors().byVolume().entrySet()) {
+            VolumeId id = each.getKey();
+            VolumeRecord former = before.volumes().get(id);
+            VolumeRecord now = after.volumes().get(id);
+            boolean hasOtherImport =
+                    before.imports().running().get(id) != after.imports().running().get(id);
+            // A project's view lacks the volumes of other projects.
+            if (former != null && (former != now || hasOtherImport)) {
+                String problem = problem(each.getValue(), former, now, hasOtherImport);
+                if (problem != null) {
+                    return step.rejected(
+                            Reason.IN_USE,
+                            "volume "
+                                    + former.name()
+                                    + " is in mirror "
+                                    + each.getValue().name()
+                                    + problem);
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable String problem(
+            Mirror mirror,
+            VolumeRecord former,
+            @Nullable VolumeRecord now,
+            boolean hasOtherImport) {
+        if (now == null || now.isTrashed() || now.bytes() < former.bytes()) {
+            return "; take it out first with 'ashlar mirror set' on the source, or delete the mirror";
+        }
+        boolean isRewritten =
+                hasOtherImport
+                        || now.bytes() != former.bytes()
+                        || now.layers().since() > former.layer();
+        if (isRewritten && mirror.role() != Mirror.Role.SOURCE) {
+            return ", of which this cluster is not the source; change it there, or clone it with 'ashlar mirror rehearse'";
+        }
+        for (MirrorPoint point : mirror.points()) {
+            if (point.layers().containsKey(now.id()) && point.snapshotOf(now) == null) {
+                return ", which still needs this snapshot; wait until newer points have been transferred";
+            }
+        }
+        return null;
+    }
+}

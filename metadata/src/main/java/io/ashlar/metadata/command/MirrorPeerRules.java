@@ -1,0 +1,74 @@
+package io.ashlar.metadata.command;
+
+import io.ashlar.metadata.command.ControlStateMachine.Result;
+import io.ashlar.metadata.command.Outcome.Reason;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.state.Names;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Commands about the peers of mirrors. */
+final class MirrorPeerRules {
+    private MirrorPeerRules() {}
+
+    static Result set(Step step, Command.SetMirrorPeer command) {
+        MirrorBook book = step.state().mirrors();
+        MirrorPeer peer = command.peer();
+        String start = "peer " + Names.quoted(peer.name()) + ": ";
+        if (!Optional.ofNullable(book.peers().get(peer.name())).equals(command.expected())) {
+            return step.rejected(Reason.STALE, start + "it was changed meanwhile; try again");
+        }
+        if (!Names.isName(peer.name())) {
+            return step.rejected(
+                    Reason.INVALID, start + "that name is not allowed; " + Names.NAME_RULE);
+        }
+        if (command.expected().isEmpty() && book.peers().size() >= Limits.MIRROR_PEERS_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "there are " + Limits.MIRROR_PEERS_MAX + " peers already; remove one");
+        }
+        return peer.link()
+                .map(link -> problem(step.state(), peer.name(), link))
+                .map(problem -> step.rejected(Reason.INVALID, start + problem))
+                .orElseGet(() -> step.applied(step.state().withMirrors(book.with(peer))));
+    }
+
+    private static @Nullable String problem(ControlState state, String name, MirrorPeer.Link link) {
+        if (link.cluster().equals(state.clusterId())) {
+            return "a cluster cannot be its own peer; use the invitation on the other cluster";
+        }
+        if (link.addresses().isEmpty() || link.addresses().size() > Limits.MIRROR_ADDRESSES_MAX) {
+            return link.addresses().size() + " addresses; give 1 to " + Limits.MIRROR_ADDRESSES_MAX;
+        }
+        for (MirrorPeer other : state.mirrors().peers().values()) {
+            if (other.link().isPresent()) {
+                boolean isSameCluster = other.link().get().cluster().equals(link.cluster());
+                if (isSameCluster && !other.name().equals(name)) {
+                    return "that cluster is peer " + other.name() + " already; use that name";
+                }
+                if (!isSameCluster && other.name().equals(name)) {
+                    return "that name belongs to another cluster; choose another, or remove that peer first";
+                }
+            }
+        }
+        return null;
+    }
+
+    static Result delete(Step step, Command.DeleteMirrorPeer command) {
+        MirrorBook book = step.state().mirrors();
+        return book.peers().containsKey(command.name())
+                ? step.applied(step.state().withMirrors(book.withoutPeer(command.name())))
+                : notFound(step, command.name());
+    }
+
+    static Result notFound(Step step, String name) {
+        return step.rejected(
+                Reason.NOT_FOUND,
+                "there is no peer "
+                        + Names.quoted(name)
+                        + "; list them with 'ashlar mirror peer list'");
+    }
+}

@@ -1,0 +1,165 @@
+package io.ashlar.metadata.wire;
+
+import static io.ashlar.metadata.wire.ProtoMirrorCodec.optional;
+import static io.ashlar.metadata.wire.ProtoMirrorCodec.read;
+import static io.ashlar.metadata.wire.ProtoMirrorCodec.toMessage;
+import static io.ashlar.metadata.wire.ProtoMirrorCodec.toMessages;
+import static io.ashlar.metadata.wire.ProtoVolumeCodec.uuid;
+
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.WireFormatException;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.wire.proto.Proto;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/** The commands of {@code control.proto} about mirrors and their peers. */
+final class ProtoMirrorCommandCodec {
+    private ProtoMirrorCommandCodec() {}
+
+    static Proto.SetMirrorPeer.Builder encode(Command.SetMirrorPeer command) {
+        var message = Proto.SetMirrorPeer.newBuilder().setPeer(toMessage(command.peer()));
+        command.expected().ifPresent(expected -> message.setExpected(toMessage(expected)));
+        return message;
+    }
+
+    static Command decode(Proto.SetMirrorPeer message) {
+        return new Command.SetMirrorPeer(
+                read(message.getPeer()),
+                optional(message.hasExpected(), read(message.getExpected())));
+    }
+
+    static Proto.CreateMirror.Builder encode(Command.CreateMirror command) {
+        return Proto.CreateMirror.newBuilder()
+                .setName(command.name())
+                .setId(toMessage(command.id()))
+                .setPeer(command.peer())
+                .setVolumes(toMessage(command.volumes()))
+                .setPool(command.pool())
+                .setSettings(toMessage(command.settings()));
+    }
+
+    static Command decode(Proto.CreateMirror message) {
+        return new Command.CreateMirror(
+                message.getName(),
+                uuid(message.getId()),
+                message.getPeer(),
+                read(message.getVolumes()),
+                message.getPool(),
+                read(message.getSettings()));
+    }
+
+    static Proto.ChangeMirror.Builder encode(Command.ChangeMirror command) {
+        var message =
+                Proto.ChangeMirror.newBuilder()
+                        .setMirror(toMessage(command.mirror()))
+                        .setExpectedRevision(command.expectedRevision())
+                        .addAllHeld(toMessages(command.held()));
+        return switch (command.change()) {
+            case MirrorChange.Configure c -> message.setConfigure(toMessage(c.settings()));
+            case MirrorChange.SetVolumes c -> message.setSetVolumes(toMessage(c.volumes()));
+            case MirrorChange.AddCopy c ->
+                    message.setAddCopy(
+                            Proto.AddMirrorCopy.newBuilder()
+                                    .setKey(toMessage(c.key()))
+                                    .setCreation(NestedCommands.write(c.creation())));
+            case MirrorChange.TakePoint c -> message.setTakePoint(point(c.id(), c.millis()));
+            case MirrorChange.Acknowledge c -> {
+                var acknowledge = Proto.AcknowledgeMirror.newBuilder();
+                c.point().ifPresent(point -> acknowledge.setPoint(toMessage(point)));
+                yield message.setAcknowledge(acknowledge);
+            }
+            case MirrorChange.Begin c ->
+                    message.setBegin(
+                            Proto.BeginMirrorTransfer.newBuilder()
+                                    .setTransfer(toMessage(c.transfer()))
+                                    .addAllSizes(toMessages(c.sizes()))
+                                    .addAllIncremental(
+                                            c.incremental().stream()
+                                                    .map(VolumeId::value)
+                                                    .toList()));
+            case MirrorChange.Progress c ->
+                    message.setProgress(
+                            Proto.MirrorProgress.newBuilder()
+                                    .setStream(toMessage(c.stream()))
+                                    .setDone(toMessage(c.done()))
+                                    .setReceived(c.bytes()));
+            case MirrorChange.Finish c ->
+                    message.setFinish(
+                            Proto.FinishMirrorTransfer.newBuilder()
+                                    .setStream(toMessage(c.stream()))
+                                    .setReceived(c.bytes()));
+            case MirrorChange.Demote c -> message.setDemote(point(c.id(), c.millis()));
+            case MirrorChange.Release _ ->
+                    message.setRelease(Proto.NoArguments.getDefaultInstance());
+            case MirrorChange.Follow _ -> message.setFollow(Proto.NoArguments.getDefaultInstance());
+            case MirrorChange.Promote c -> message.setPromote(toMessage(c.from()));
+            case MirrorChange.Resync c -> message.setResync(point(c.id(), c.millis()));
+            case MirrorChange.Rehearse c -> message.setRehearse(c.suffix());
+            case MirrorChange.Note c -> message.setNote(toMessage(c.problems()));
+            case MirrorChange.Verify c -> message.setVerify(toMessage(c.verification()));
+            case MirrorChange.Delete c -> message.setDelete(toMessage(c.from()));
+        };
+    }
+
+    private static Proto.NewMirrorPoint.Builder point(UUID id, long millis) {
+        return Proto.NewMirrorPoint.newBuilder().setId(toMessage(id)).setMillis(millis);
+    }
+
+    static Command decode(Proto.ChangeMirror message) {
+        return new Command.ChangeMirror(
+                uuid(message.getMirror()),
+                message.getExpectedRevision(),
+                read(message.getHeldList()),
+                change(message));
+    }
+
+    private static MirrorChange change(Proto.ChangeMirror m) {
+        return switch (m.getChangeCase()) {
+            case CONFIGURE -> new MirrorChange.Configure(read(m.getConfigure()));
+            case SET_VOLUMES -> new MirrorChange.SetVolumes(read(m.getSetVolumes()));
+            case ADD_COPY ->
+                    new MirrorChange.AddCopy(
+                            uuid(m.getAddCopy().getKey()),
+                            NestedCommands.read(m.getAddCopy().getCreation()));
+            case TAKE_POINT ->
+                    new MirrorChange.TakePoint(
+                            uuid(m.getTakePoint().getId()), m.getTakePoint().getMillis());
+            case ACKNOWLEDGE ->
+                    new MirrorChange.Acknowledge(
+                            optional(
+                                    m.getAcknowledge().hasPoint(),
+                                    uuid(m.getAcknowledge().getPoint())));
+            case BEGIN ->
+                    new MirrorChange.Begin(
+                            read(m.getBegin().getTransfer()),
+                            read(m.getBegin().getSizesList()),
+                            new TreeSet<>(
+                                    m.getBegin().getIncrementalList().stream()
+                                            .map(VolumeId::new)
+                                            .toList()));
+            case PROGRESS ->
+                    new MirrorChange.Progress(
+                            uuid(m.getProgress().getStream()),
+                            read(m.getProgress().getDone()),
+                            m.getProgress().getReceived());
+            case FINISH ->
+                    new MirrorChange.Finish(
+                            uuid(m.getFinish().getStream()), m.getFinish().getReceived());
+            case DEMOTE ->
+                    new MirrorChange.Demote(uuid(m.getDemote().getId()), m.getDemote().getMillis());
+            case RELEASE -> new MirrorChange.Release();
+            case FOLLOW -> new MirrorChange.Follow();
+            case PROMOTE -> new MirrorChange.Promote(read(m.getPromote()));
+            case RESYNC ->
+                    new MirrorChange.Resync(uuid(m.getResync().getId()), m.getResync().getMillis());
+            case REHEARSE -> new MirrorChange.Rehearse(m.getRehearse());
+            case NOTE -> new MirrorChange.Note(read(m.getNote()));
+            case VERIFY -> new MirrorChange.Verify(read(m.getVerify()));
+            case DELETE -> new MirrorChange.Delete(read(m.getDelete()));
+            case CHANGE_NOT_SET ->
+                    throw new WireFormatException("a mirror's change without a kind");
+        };
+    }
+}
