@@ -17,6 +17,7 @@
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-iscsi-frontend</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-nvmeof-frontend</artifactId></dependency>
     <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-console</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

@@ -105,7 +105,8 @@ public final class ClusterSchemas {
             List<Integer> nodes,
             int volumes,
             int hosts,
-            @Nullable Integer repositories) {}
+            @Nullable Integer repositories,
+            @Nullable Integer peers) {}
 
     /**
      * The key of a sealed stream, never stored or logged.

@@ -79,6 +79,7 @@ public final class VolumeSchemas {
             @Nullable SortedMap<String, String> labels,
             @Nullable Qos qos,
             @Nullable Long imported,
+            @Nullable String standbyOf,
             @Nullable Boolean encrypted,
             @Nullable String durability,
             @Nullable String writeProtectedBy,

@@ -10,6 +10,7 @@ import io.ashlar.node.api.access.JoinHandlers;
 import io.ashlar.node.api.access.JoinTokenHandlers;
 import io.ashlar.node.api.access.JoinTokens;
 import io.ashlar.node.api.access.KeyHandlers;
+import io.ashlar.node.api.access.PeerAuthenticator;
 import io.ashlar.node.api.access.ProjectHandlers;
 import io.ashlar.node.api.access.TokenHandlers;
 import io.ashlar.node.api.backups.PolicyHandlers;
@@ -32,6 +33,9 @@ import io.ashlar.node.api.hosts.Mapper;
 import io.ashlar.node.api.hosts.PathHandlers;
 import io.ashlar.node.api.hosts.Unmapping;
 import io.ashlar.node.api.local.LocalNode;
+import io.ashlar.node.api.mirrors.MirrorHandlers;
+import io.ashlar.node.api.mirrors.PairingHandlers;
+import io.ashlar.node.api.mirrors.PeerHandlers;
 import io.ashlar.node.api.monitoring.CapacityHandlers;
 import io.ashlar.node.api.monitoring.DigestHandler;
 import io.ashlar.node.api.monitoring.HealthHandlers;
@@ -41,6 +45,7 @@ import io.ashlar.node.api.monitoring.SupportBundles;
 import io.ashlar.node.api.snapshots.CloneHandlers;
 import io.ashlar.node.api.snapshots.ExportAudit;
 import io.ashlar.node.api.snapshots.ImportHandlers;
+import io.ashlar.node.api.snapshots.ImportWrites;
 import io.ashlar.node.api.snapshots.ScheduleHandlers;
 import io.ashlar.node.api.snapshots.SnapshotContents;
 import io.ashlar.node.api.snapshots.SnapshotHandlers;
@@ -52,6 +57,10 @@ import io.ashlar.node.api.volumes.ResizeHandler;
 import io.ashlar.node.api.volumes.TrashHandlers;
 import io.ashlar.node.api.volumes.VolumeHandlers;
 import io.ashlar.node.backup.Repositories;
+import io.ashlar.node.mirror.MirrorCommands;
+import io.ashlar.node.mirror.MirrorServices;
+import io.ashlar.node.mirror.PeerClients;
+import io.ashlar.node.mirror.PointReader;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -84,6 +93,8 @@ public final class AdminApi {
     private final Changes changes;
     private final Optional<ApiSecurity> security;
     private final Optional<Authenticator> authenticator;
+    private final PeerAuthenticator peerAuthenticator;
+    private final MirrorServices mirrors;
 
     public AdminApi(
             MetadataClient metadata,
@@ -143,6 +154,19 @@ public final class AdminApi {
         new RepositoryHandlers(control, local, peers, keys, repositories).addRoutes(routes);
         new PolicyHandlers(control).addRoutes(routes);
         new RestoreHandlers(control, volumes, stamps, repositories).addRoutes(routes);
+        peerAuthenticator = new PeerAuthenticator(control);
+        mirrors =
+                new MirrorServices(
+                        control,
+                        new MirrorCommands(control, snapshots, volumes),
+                        new PeerClients(control, () -> local.keys().keys()),
+                        new PointReader(control, local.groups(), throttle),
+                        new ImportWrites(local),
+                        throttle);
+        new PairingHandlers(control, keys, events, security).addRoutes(routes);
+        new MirrorHandlers(mirrors).addRoutes(routes);
+        new PeerHandlers(mirrors, events).addRoutes(routes);
+
         hosts.addRoutes(routes);
         new HostSecretHandlers(control, keys, hosts).addRoutes(routes);
         new HostGroupHandlers(control, unmapping, mapper).addRoutes(routes);
@@ -191,8 +215,8 @@ public final class AdminApi {
     }
 
     private void authorize(Caller caller, Route route) {
-        if (authenticator.isPresent()) {
-            authenticator.get().checkNotRevoked(caller);
+        if (authenticator.isPresent() || caller.grant() instanceof Caller.OfPeer) {
+            authenticator.ifPresent(secure -> secure.checkNotRevoked(caller));
             String path = String.join("/", route.pattern());
             caller.checkAllowed(Contract.roleOf(route.method(), path));
             if (!caller.project().isEmpty() && !Contract.admitsProjects(route.method(), path)) {
@@ -213,6 +237,10 @@ public final class AdminApi {
                 .toList();
     }
 
+    public MirrorServices mirrors() {
+        return mirrors;
+    }
+
     /** Empty if the API is open. */
     public Optional<ApiSecurity> security() {
         return security;
@@ -220,8 +248,9 @@ public final class AdminApi {
 
     /** Identifies the caller; throws an {@link ApiException} if authentication fails. */
     public Caller authenticate(Authenticator.Presented request) {
-        return authenticator
-                .map(secure -> secure.authenticate(request))
+        return peerAuthenticator
+                .authenticate(request)
+                .or(() -> authenticator.map(secure -> secure.authenticate(request)))
                 .orElseGet(() -> new Caller(request.origin(), request.user()));
     }
 

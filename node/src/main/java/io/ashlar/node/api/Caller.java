@@ -41,6 +41,13 @@ public record Caller(String address, String user, String token, Grant grant) {
     /** Only permits a join, with the token that has this hash. */
     public record ToJoin(String hash) implements Grant {}
 
+    /**
+     * Only permits the requests between mirror peers.
+     *
+     * @param isPaired false if the token is an invitation
+     */
+    public record OfPeer(String name, String tokenHash, boolean isPaired) implements Grant {}
+
     /** A caller of an open API. */
     Caller(String address, String user) {
         this(address, user, "", new ByRole(Role.ADMIN));
@@ -54,6 +61,15 @@ public record Caller(String address, String user, String token, Grant grant) {
     /** The project that the caller's API token is limited to; empty if there is none. */
     public String project() {
         return tokenHash().isEmpty() ? "" : Projects.projectOf(token);
+    }
+
+    /** Throws an {@link ApiException} unless the caller is a mirror peer. */
+    public OfPeer peer() {
+        if (grant instanceof OfPeer peer) {
+            return peer;
+        }
+        throw new ApiException(
+                403, "forbidden", "only a mirror peer may send this", "use 'ashlar mirror'");
     }
 
     public boolean isRevokedIn(ControlState state) {
@@ -74,6 +90,14 @@ public record Caller(String address, String user, String token, Grant grant) {
      * @param required the operation's {@code x-ashlar-role}
      */
     void checkAllowed(String required) {
+        if (required.equals(Contract.PEER_ROLE)) {
+            peer();
+            return;
+        }
+        if (grant instanceof OfPeer) {
+            throw new ApiException(
+                    403, "forbidden", "a peer's token can only mirror", "use an API token");
+        }
         if (required.equals(Contract.JOIN_ROLE)) {
             return; // JoinHandlers checks the join token
         }

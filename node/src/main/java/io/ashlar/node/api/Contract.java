@@ -20,6 +20,9 @@ public final class Contract {
     /** The role of the operations that take a join token. */
     static final String JOIN_ROLE = "join";
 
+    /** The role of the operations that take a mirror peer's token. */
+    static final String PEER_ROLE = "peer";
+
     private Contract() {}
 
     private static final class Holder {

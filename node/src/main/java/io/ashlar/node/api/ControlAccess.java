@@ -2,6 +2,7 @@ package io.ashlar.node.api;
 
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
 import java.util.Optional;
@@ -105,7 +106,15 @@ public final class ControlAccess {
         return applied;
     }
 
-    /** Like the method above, but not as a step of the current request. */
+    /** Throws the {@link ApiException} that {@link #submit} would, and changes nothing. */
+    public void check(Command command) {
+        ControlState state = unfiltered();
+        applied(
+                ControlStateMachine.apply(state, state.index() + 1, conditions().apply(command))
+                        .outcome());
+    }
+
+    /** Like {@link #submit}, but not as a step of the current request. */
     public Outcome.Applied submitPlain(Command command) {
         return send(
                 command instanceof Command.ConcludeRequest ? command : conditions().apply(command));

@@ -39,6 +39,8 @@ final class RequiredRole {
                     Command.SetQuotas _,
                     Command.DeleteProject _,
                     Command.AssignHost _,
+                    Command.SetMirrorPeer _,
+                    Command.DeleteMirrorPeer _,
                     Command.SetBackupRepository _,
                     Command.DeleteBackupRepository _,
                     Command.CreateToken _,

@@ -20,6 +20,7 @@ import io.ashlar.metadata.state.BackupTask;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.snapshots.Pacer;
 import io.ashlar.node.api.snapshots.SnapshotContents;
 import java.util.ArrayList;
 import java.util.HashSet;

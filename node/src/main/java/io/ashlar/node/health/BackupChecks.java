@@ -84,14 +84,16 @@ public final class BackupChecks {
 
     private static boolean hasLiveVolume(ControlState state, BackupPolicy policy) {
         return policy.volumes().stream()
-                .anyMatch(id -> !VolumeRules.present(state, id).isTrashed());
+                .anyMatch(id ->
+                        !VolumeRules.present(state, id).isTrashed()
+                                && !state.mirrors().isStandby(id));
     }
 
     private static void checkSkipped(
             ControlState state, BackupPolicy policy, Consumer<Condition> raise) {
         for (VolumeId id : policy.volumes()) {
             VolumeRecord volume = VolumeRules.present(state, id);
-            if (state.isIncomplete(id) && !volume.isTrashed()) {
+            if (state.isIncomplete(id) && !volume.isTrashed() && !state.mirrors().isStandby(id)) {
                 raise.accept(
                         HealthCode.SCHEDULE_SKIPS_VOLUME.about(
                                 Subjects.volume(volume.name()),
@@ -112,7 +114,7 @@ public final class BackupChecks {
                 "node " + node.value() + " cannot fill volume " + volume + ": " + problem);
     }
 
-    private static Condition about(HealthCode code, String subject, String text) {
+    static Condition about(HealthCode code, String subject, String text) {
         int end = text.lastIndexOf("; ");
         return end < 0
                 ? code.about(subject, text, "the node's log has more")

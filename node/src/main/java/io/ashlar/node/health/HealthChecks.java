@@ -62,6 +62,7 @@ public final class HealthChecks {
         KeyChecks.run(survey, raise);
         SnapshotChecks.run(survey, raise);
         BackupChecks.run(survey, raise);
+        MirrorChecks.run(survey, raise);
         JobChecks.run(survey, raise);
         UpgradeChecks.run(survey, raise);
         RecoveryChecks.run(survey, raise);

@@ -3,7 +3,6 @@ package io.ashlar.node.health;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.common.crypt.KeyId;
-import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import java.util.List;
 import java.util.SortedMap;
@@ -70,17 +69,21 @@ final class KeyChecks {
                                 "put it back into the key file"));
             }
         });
-        for (BackupRepository repository : state.backups().repositories().values()) {
-            String key = repository.secrets().key().toString();
-            if (!known.contains(key)) {
+        SortedMap<String, KeyId> others = new TreeMap<>();
+        state.backups()
+                .repositories()
+                .forEach((name, each) -> others.put("repository " + name, each.secrets().key()));
+        state.mirrors().tokenKeys().forEach((name, key) -> others.put("peer " + name, key));
+        others.forEach((what, key) -> {
+            if (!known.contains(key.toString())) {
                 raise.accept(
                         HealthCode.KEY_MISSING.about(
                                 subject,
-                                "node %s: cluster key %s is missing, so repository %s is inaccessible there"
-                                        .formatted(answer.node(), key, repository.name()),
+                                "node %s: cluster key %s is missing, so %s is inaccessible there"
+                                        .formatted(answer.node(), key, what),
                                 "put it back into the key file"));
             }
-        }
+        });
         if (keys != null && keys.problem() != null) {
             raise.accept(
                     HealthCode.KEY_FILE_INVALID.about(

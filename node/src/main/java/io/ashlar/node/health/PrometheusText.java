@@ -3,15 +3,23 @@ package io.ashlar.node.health;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes gauges in Prometheus' text format, for series that come and go between scrapes. */
+/** Writes metrics in Prometheus' text format, for series that come and go between scrapes. */
 final class PrometheusText {
     private final StringBuilder text = new StringBuilder();
     private String name = "";
 
     /** Begins a metric; its samples follow. */
     void gauge(String newName, String help) {
+        begin(newName, help, "gauge");
+    }
+
+    void counter(String newName, String help) {
+        begin(newName, help, "counter");
+    }
+
+    private void begin(String newName, String help, String type) {
         name = newName;
-        text.append("# HELP %s %s\n# TYPE %s gauge\n".formatted(name, help, name));
+        text.append("# HELP %s %s\n# TYPE %s %s\n".formatted(name, help, name, type));
     }
 
     /**

@@ -69,6 +69,7 @@ final class SnapshotChecks {
             if (volume != null
                     && !volume.isTrashed()
                     && state.isIncomplete(id)
+                    && !state.mirrors().isStandby(id)
                     && volume.layers().snapshotNamed(newest).isEmpty()) {
                 raise.accept(
                         HealthCode.SCHEDULE_SKIPS_VOLUME.about(

@@ -59,6 +59,7 @@ import io.ashlar.node.identity.BootId;
 import io.ashlar.node.identity.NodeDirectory;
 import io.ashlar.node.logging.PlacementLog;
 import io.ashlar.node.metrics.Metrics;
+import io.ashlar.node.mirror.MirrorWorkers;
 import io.ashlar.node.recovery.ControlPlaneStart;
 import io.ashlar.node.recovery.MetadataFiles;
 import io.ashlar.node.recovery.StateBackups;
@@ -649,6 +650,8 @@ public final class NodeAssembly implements AutoCloseable {
         opened(
                 "interface",
                 ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
+        opened("mirror peers", api.mirrors().peers());
+        opened("mirror workers", new MirrorWorkers(api.mirrors(), local).start());
         opened(
                 "owner balancer",
                 new OwnerBalancer(metadata, peers, local.moves(), local::links, clock).start());

@@ -15,7 +15,7 @@ info:
     of this document increases; ignore unknown fields. Changes with unknown fields or query
     parameters are refused; GET ignores unknown query parameters. HEAD behaves like GET, without the
     body.
-  version: 1.4.0
+  version: 1.5.0
   license:
     name: Apache License 2.0
     identifier: Apache-2.0
@@ -31,6 +31,8 @@ tags:
   - {name: volumes, description: Volumes}
   - {name: snapshots, description: Snapshots and clones}
   - {name: backups, description: Backups of volumes}
+  - {name: mirrors, description: Mirrors and their peers}
+  - {name: peer, description: Requests between mirror peers}
   - {name: hosts, description: 'Hosts, host groups and mappings'}
   - {name: keys, description: Cluster keys}
   - {name: access, description: Tokens and joining}
@@ -2155,6 +2157,300 @@ paths:
       responses:
         '200': {description: The credentials, content: {application/json: {schema: {$ref: '#/components/schemas/Joined'}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/mirror-peers:
+    get:
+      operationId: listMirrorPeers
+      tags: [mirrors]
+      summary: The clusters with which volumes may be mirrored.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [mirror peer list]
+      parameters:
+        - {$ref: '#/components/parameters/Limit'}
+        - {$ref: '#/components/parameters/After'}
+      responses:
+        '200': {description: Peers, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorPeer'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirror-peers/{peer}:
+    parameters:
+      - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
+    put:
+      operationId: addMirrorPeer
+      tags: [mirrors]
+      summary: Pair with the cluster that has made an invitation.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [mirror peer add]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/AddPeer'}}}}
+      responses:
+        '200': {description: The peer, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorPeer'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    patch:
+      operationId: changeMirrorPeer
+      tags: [mirrors]
+      summary: Change a peer's addresses.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [mirror peer set]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ChangePeer'}}}}
+      responses:
+        '200': {description: The peer, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorPeer'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: removeMirrorPeer
+      tags: [mirrors]
+      summary: Revoke a peer's token.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [mirror peer remove]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - {name: force, in: query, description: 'Even if mirrors use it; they fail until it is paired again', schema: {type: boolean}}
+      responses:
+        '204': {description: Done}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirror-peers/{peer}/invitation:
+    parameters:
+      - {name: peer, in: path, required: true, description: Name of the peer, schema: {type: string}}
+    post:
+      operationId: inviteMirrorPeer
+      tags: [mirrors]
+      summary: Invite a cluster, or replace a peer's token. Valid once, for a day.
+      x-ashlar-role: admin
+      x-ashlar-verbs: [mirror peer invite]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/InvitePeer'}}}}
+      responses:
+        '200': {description: The invitation, content: {application/json: {schema: {$ref: '#/components/schemas/PeerInvitation'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors:
+    get:
+      operationId: listMirrors
+      tags: [mirrors]
+      summary: Mirrors and their lag.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [mirror status, mirror set]
+      parameters:
+        - {$ref: '#/components/parameters/Limit'}
+        - {$ref: '#/components/parameters/After'}
+      responses:
+        '200': {description: Mirrors, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/MirrorStatus'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    get:
+      operationId: showMirror
+      tags: [mirrors]
+      summary: One mirror.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [mirror status, mirror sync, mirror failover, mirror promote, mirror verify]
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    put:
+      operationId: setMirror
+      tags: [mirrors]
+      summary: Create a mirror of which this cluster is the source, or change a mirror.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror set, mirror pause, mirror resume]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetMirror'}}}}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    delete:
+      operationId: deleteMirror
+      tags: [mirrors]
+      summary: Delete this cluster's side of a mirror; its volumes are kept.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror delete]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - {name: force, in: query, description: 'Required except on the source, since hosts can then write to the copies', schema: {type: boolean}}
+      responses:
+        '204': {description: Done}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/sync:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: syncMirror
+      tags: [mirrors]
+      summary: Take a point now. It has arrived when it has left `pendingPoints`.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror sync]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/failover:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: failOverMirror
+      tags: [mirrors]
+      summary: On the source, start a planned failover. It is complete when the role is `destination`.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror failover]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/promote:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: promoteMirror
+      tags: [mirrors]
+      summary: Become the source at the newest complete point, without the peer.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror promote]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+        - {name: force, in: query, description: 'Required unless the role is `demoted`', schema: {type: boolean}}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/resync:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: resyncMirror
+      tags: [mirrors]
+      summary: After a split brain or a mismatch, keep the contents as snapshots and follow the peer.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror resync]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/rehearse:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: rehearseMirror
+      tags: [mirrors]
+      summary: Clone all volumes from the newest point.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror rehearse]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RehearseMirror'}}}}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/mirrors/{mirror}/verify:
+    parameters:
+      - {name: mirror, in: path, required: true, description: Name of the mirror, schema: {type: string}}
+    post:
+      operationId: verifyMirror
+      tags: [mirrors]
+      summary: On the destination, start to compare all data with the source.
+      x-ashlar-role: operator
+      x-ashlar-verbs: [mirror verify]
+      parameters:
+        - {$ref: '#/components/parameters/IdempotencyKey'}
+        - {$ref: '#/components/parameters/DryRun'}
+      responses:
+        '200': {description: The mirror, content: {application/json: {schema: {$ref: '#/components/schemas/MirrorStatus'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/pairing:
+    post:
+      operationId: pairPeer
+      tags: [peer]
+      summary: Use an invitation.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PeerPairing'}}}}
+      responses:
+        '204': {description: Done}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+    get:
+      operationId: readPeerReport
+      tags: [peer]
+      summary: This cluster's side of one of the caller's mirrors.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      responses:
+        '200': {description: The report, content: {application/json: {schema: {$ref: '#/components/schemas/PeerReport'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+    post:
+      operationId: offerMirror
+      tags: [peer]
+      summary: Create the destination of a mirror, unless it exists.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PeerOffer'}}}}
+      responses:
+        '204': {description: Done}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}/points/{point}/{key}/extents:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+      - {name: point, in: path, required: true, description: Id of the point, schema: {type: string}}
+      - {name: key, in: path, required: true, description: Key of the volume, schema: {type: string}}
+    get:
+      operationId: listPointExtents
+      tags: [peer]
+      summary: One page of what a volume of a point holds, or of its changes.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      parameters:
+        - {name: offset, in: query, description: 'In bytes', schema: {type: integer, format: int64}}
+        - {name: base, in: query, description: 'An older point', schema: {type: string, format: uuid}}
+      responses:
+        '200': {description: A page, content: {application/json: {schema: {$ref: '#/components/schemas/Extents'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}/points/{point}/{key}/data:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+      - {name: point, in: path, required: true, description: Id of the point, schema: {type: string}}
+      - {name: key, in: path, required: true, description: Key of the volume, schema: {type: string}}
+    get:
+      operationId: readPoint
+      tags: [peer]
+      summary: Up to 1 MiB of a point, as one Zstandard frame with a checksum.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      parameters:
+        - {name: ranges, in: query, description: 'Up to 64 times FIRST.COUNT in blocks of 4096 bytes, separated by _', schema: {type: string}}
+      responses:
+        '200': {description: The data, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/peer/mirrors/{id}/points/{point}/{key}/digest:
+    parameters:
+      - {name: id, in: path, required: true, description: Id of the mirror, schema: {type: string}}
+      - {name: point, in: path, required: true, description: Id of the point, schema: {type: string}}
+      - {name: key, in: path, required: true, description: Key of the volume, schema: {type: string}}
+    get:
+      operationId: digestPoint
+      tags: [peer]
+      summary: Hash a volume of a point from an offset, for about a second.
+      x-ashlar-role: peer
+      x-ashlar-verbs: []
+      parameters:
+        - {name: offset, in: query, description: 'In bytes', schema: {type: integer, format: int64}}
+      responses:
+        '200': {description: The hash, content: {application/json: {schema: {$ref: '#/components/schemas/PeerDigest'}}}}
+        default: {$ref: '#/components/responses/Failure'}
 
 components:
   securitySchemes:
@@ -2547,6 +2843,7 @@ components:
         volumes: {type: integer, description: Volumes whose keys it encrypts}
         hosts: {type: integer, description: Hosts whose secrets it encrypts}
         repositories: {type: [integer, 'null'], description: Backup repositories whose secrets it encrypts}
+        peers: {type: [integer, 'null'], description: Mirror peers whose tokens it encrypts}
     Token:
       type: object
       required: [name, role, created]
@@ -2972,6 +3269,7 @@ components:
         labels: {type: [object, 'null'], additionalProperties: {type: string}}
         qos: {anyOf: [{$ref: '#/components/schemas/Qos'}, {type: 'null'}]}
         imported: {type: [integer, 'null'], format: int64, description: Import progress in bytes; no host can use the volume until the import ends. Null if there is no import}
+        standbyOf: {type: [string, 'null'], description: 'The mirror that hides it from hosts, because this cluster is not the source'}
         encrypted: {type: [boolean, 'null'], description: The volume is encrypted at rest; absent otherwise}
         durability: {type: [string, 'null'], enum: [replicated, null], description: Writes are acknowledged before they are on stable storage; absent otherwise}
         writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that write-protected the volume; absent if none did}
@@ -3483,3 +3781,136 @@ components:
       properties:
         weight: {type: [integer, 'null'], description: 0 for the capacity of its devices in GiB}
         failureDomain: {type: [string, 'null'], description: Empty for the one in its configuration}
+    InvitePeer:
+      type: object
+      description: A request for an invitation.
+      properties:
+        addresses: {type: [array, 'null'], items: {type: string}, description: 'This cluster''s API as the peer reaches it, as host:port; those of its nodes if absent'}
+    PeerInvitation:
+      type: object
+      description: Lets one cluster become a peer.
+      required: [secret, expires]
+      properties:
+        secret: {type: string, description: 'Shown once'}
+        expires: {type: string, format: date-time}
+    AddPeer:
+      type: object
+      description: A request to use an invitation.
+      properties:
+        invitationSecret: {type: [string, 'null'], description: 'Required'}
+        addresses: {type: [array, 'null'], items: {type: string}, description: 'As in InvitePeer'}
+    ChangePeer:
+      type: object
+      description: New addresses of a peer.
+      properties:
+        addresses: {type: [array, 'null'], items: {type: string}, description: 'The peer''s API, as host:port; required'}
+    MirrorPeer:
+      type: object
+      description: Another cluster.
+      required: [name, addresses]
+      properties:
+        name: {type: string}
+        cluster: {type: [string, 'null'], format: uuid, description: 'Absent until it has used its invitation'}
+        addresses: {type: array, items: {type: string}}
+        invitedUntil: {type: [string, 'null'], format: date-time, description: 'When an unused invitation expires'}
+    SetMirror:
+      type: object
+      description: Absent fields stay as they are.
+      properties:
+        peer: {type: [string, 'null'], description: 'Required for a new mirror, unless there is only one peer'}
+        volumes: {type: [array, 'null'], items: {type: string}, description: 'All of them; required for a new mirror'}
+        pool: {type: [string, 'null'], description: 'Of a new mirror''s copies on the peer; `default` if absent'}
+        rpoSeconds: {type: [integer, 'null'], format: int64, description: '60 for a new mirror'}
+        bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'On the link; 0 for no limit'}
+        paused: {type: [boolean, 'null'], description: 'The only setting that a destination may change'}
+    RehearseMirror:
+      type: object
+      description: A request for clones of the newest point.
+      properties:
+        suffix: {type: [string, 'null'], description: 'Appended to the names of the volumes; `-rehearsal` if absent'}
+    MirrorStatus:
+      type: object
+      description: This cluster's side of a mirror.
+      required: [name, peer, role, state, volumes, rpoSeconds, bytesPerSecond, paused, pendingPoints, receivedBytes]
+      properties:
+        name: {type: string}
+        peer: {type: string}
+        role: {type: string, description: '`source`, `destination`, or during a planned failover `demoted` and `released`'}
+        state: {type: string, description: '`ok`, `copying` (no recovery point yet), `lagging`, `failing-over`, `paused`, `failed`, `mismatch` or `split-brain`'}
+        volumes: {type: array, items: {type: string}}
+        rpoSeconds: {type: integer, format: int64}
+        bytesPerSecond: {type: integer, format: int64}
+        paused: {type: boolean}
+        recoveryPoint: {type: [string, 'null'], format: date-time, description: 'When the newest point on both clusters was taken'}
+        lagSeconds: {type: [integer, 'null'], format: int64, description: 'Its age'}
+        pendingPoints: {type: array, items: {type: string, format: uuid}, description: 'On the source, the points that are not known to have arrived, oldest first'}
+        transfer: {anyOf: [{$ref: '#/components/schemas/MirrorProgress'}, {type: 'null'}]}
+        receivedBytes: {type: integer, format: int64, description: 'From the link, since the mirror was created'}
+        verification: {anyOf: [{$ref: '#/components/schemas/MirrorProgress'}, {type: 'null'}]}
+        verified: {type: [string, 'null'], format: date-time, description: 'When the last verification passed'}
+        mismatch: {type: [string, 'null'], description: 'Where a verification has found different data'}
+        error: {type: [string, 'null'], description: 'Why the last attempt failed, here or on the peer; it is retried'}
+    MirrorProgress:
+      type: object
+      description: A position within the volumes of a mirror.
+      required: [doneBytes, totalBytes]
+      properties:
+        doneBytes: {type: integer, format: int64}
+        totalBytes: {type: integer, format: int64}
+    PeerPairing:
+      type: object
+      description: The invited cluster's request.
+      properties:
+        cluster: {type: [string, 'null'], format: uuid}
+        addresses: {type: [array, 'null'], items: {type: string}}
+        caFingerprint: {type: [string, 'null'], description: 'Empty for an open cluster'}
+        secret: {type: [string, 'null'], description: 'The token that replaces the invitation'}
+    PeerOffer:
+      type: object
+      description: Asks the peer to create the destination of a mirror.
+      properties:
+        name: {type: [string, 'null']}
+        pool: {type: [string, 'null']}
+        volumes: {type: [array, 'null'], items: {$ref: '#/components/schemas/PeerVolume'}, description: 'Those whose names must be free'}
+        checkOnly: {type: [boolean, 'null'], description: 'Whether nothing is to be created'}
+    PeerVolume:
+      type: object
+      description: A volume of a mirror.
+      required: [key, name, chunkBytes, logicalBlockBytes, encrypted]
+      properties:
+        key: {type: string, format: uuid, description: 'The same on both clusters'}
+        name: {type: string}
+        chunkBytes: {type: integer}
+        logicalBlockBytes: {type: integer}
+        encrypted: {type: boolean}
+    PeerPoint:
+      type: object
+      description: A complete point.
+      required: [id, millis, sizes, abandoned]
+      properties:
+        id: {type: string, format: uuid}
+        millis: {type: integer, format: int64}
+        sizes: {type: object, additionalProperties: {type: integer, format: int64}, description: 'By the key of each volume'}
+        abandoned: {type: boolean, description: 'Whether a resync took it'}
+    PeerReport:
+      type: object
+      description: One side of a mirror, as the other reads it.
+      required: [cluster, role, volumes, points, rpoSeconds, bytesPerSecond, paused, recovered, mismatched, error]
+      properties:
+        cluster: {type: string, format: uuid}
+        role: {type: string}
+        volumes: {type: array, items: {$ref: '#/components/schemas/PeerVolume'}}
+        points: {type: array, items: {$ref: '#/components/schemas/PeerPoint'}, description: 'Oldest first'}
+        rpoSeconds: {type: integer, format: int64}
+        bytesPerSecond: {type: integer, format: int64}
+        paused: {type: boolean}
+        recovered: {type: boolean, description: 'Whether it needs a resync after a recovery of the control state'}
+        mismatched: {type: boolean, description: 'Whether a verification has failed'}
+        error: {type: string, description: 'May be empty'}
+    PeerDigest:
+      type: object
+      description: The hash of a range of a point.
+      required: [end, sha256]
+      properties:
+        end: {type: integer, format: int64, description: 'The offset at which the range ends'}
+        sha256: {type: string, description: 'Of the offset and the data of each block that is not all zeros'}

@@ -9,6 +9,7 @@ import io.ashlar.api.VolumeSchemas;
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.common.Build;
 import io.ashlar.common.ChunkId;
+import io.ashlar.common.Crc32c;
 import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.Payload;
@@ -327,7 +328,9 @@ public class ApiFixture {
                 if (request instanceof PgRequest.ReadSnapshot read) {
                     byte[] data = new byte[read.length()];
                     Arrays.fill(data, (byte) 1);
-                    done.accept(new PgReply.Done(Payload.of(data), new int[0]));
+                    int[] sums = new int[data.length / 4096];
+                    Arrays.fill(sums, Crc32c.of(data, 0, 4096));
+                    done.accept(new PgReply.Done(Payload.of(data), sums));
                     return () -> {};
                 }
                 clockNanos.addAndGet(lookNanos);

@@ -7,6 +7,7 @@ import io.ashlar.api.BackupSchemas;
 import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.api.HostSchemas;
+import io.ashlar.api.MirrorSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.ProjectSchemas;
 import io.ashlar.api.RecoverySchemas;
@@ -57,6 +58,7 @@ class ContractTest {
                     ClusterSchemas.class,
                     HealthSchemas.class,
                     HostSchemas.class,
+                    MirrorSchemas.class,
                     NodeSchemas.class,
                     ProjectSchemas.class,
                     RecoverySchemas.class,

@@ -26,6 +26,9 @@ import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorBook;
+import io.ashlar.metadata.state.MirrorPoint;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Recovery;
@@ -239,6 +242,22 @@ class HealthCodesTest extends ApiFixture {
                             () -> LOCAL.openFiles(false, 1024));
             case SCHEDULE_LATE -> delaySchedule();
             case SCHEDULE_SKIPS_VOLUME -> importScheduledVolume();
+            case MIRROR_LAGGING ->
+                    mirror(next ->
+                            next.points.add(
+                                    new MirrorPoint(new UUID(1, 2), 0, new TreeMap<>(), false)));
+            case MIRROR_FAILED ->
+                    mirror(next ->
+                            next.problems =
+                                    new Mirror.Problems(
+                                            false, "", "the pool is full; free some space"));
+            case MIRROR_SPLIT_BRAIN ->
+                    mirror(next -> next.problems = new Mirror.Problems(true, "", ""));
+            case MIRROR_MISMATCH ->
+                    mirror(next ->
+                            next.verification =
+                                    new Mirror.Verification(
+                                            Optional.empty(), 0, "volume db differs"));
             case VOLUME_BACKUP_FAILED ->
                     backUp(0, status -> status.error = "the server is full; free some space");
             case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
@@ -418,6 +437,24 @@ class HealthCodesTest extends ApiFixture {
         var run = new BackupRun(1, now, new TreeMap<>(), "", 0, 0);
         return new Problem(
                 "policy/hourly", () -> set.accept(status -> status.last = Optional.of(run)));
+    }
+
+    private Problem mirror(Consumer<Mirror.Draft> problem) {
+        change("POST", "/v1/mirror-peers/north/invitation", "{}");
+        metadata.apply(
+                new Command.CreateMirror(
+                        "shop",
+                        new UUID(1, 1),
+                        "north",
+                        new TreeMap<>(),
+                        "default",
+                        new Mirror.Settings(60, 0, false)));
+        MirrorBook healthy = metadata.state().mirrors();
+        var next = new Mirror.Draft(healthy.all().get("shop"));
+        problem.accept(next);
+        metadata.replaceState(metadata.state().withMirrors(healthy.with(next.done())));
+        return new Problem(
+                "mirror/shop", () -> metadata.replaceState(metadata.state().withMirrors(healthy)));
     }
 
     private Problem importScheduledVolume() {

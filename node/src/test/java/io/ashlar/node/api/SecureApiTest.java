@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.api.AccessSchemas;
+import io.ashlar.api.MirrorSchemas;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.ControlState;
@@ -11,6 +12,7 @@ import io.ashlar.metadata.state.JobKind;
 import io.ashlar.node.Fixtures;
 import io.ashlar.security.CertificateAuthority;
 import io.ashlar.security.NodeKeyManager;
+import io.ashlar.security.PeerInvitation;
 import io.ashlar.security.Pem;
 import io.ashlar.security.Secrets;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DynamicTest;
@@ -39,20 +42,45 @@ import tools.jackson.databind.JsonNode;
 class SecureApiTest extends SecureApiFixture {
     private static final List<String> ROLES = List.of("viewer", "operator", "admin");
 
-    /** Each operation of the contract against each role, a join token, a wrong token and none. */
+    /**
+     * Each operation of the contract against each role, a join token, a peer's, a wrong token and
+     * none.
+     */
     @TestFactory
     Stream<DynamicTest> everyOperationNeedsItsRole() throws Exception {
         Map<String, String> tokens =
                 Map.of(
-                        "viewer", token("v", "viewer", null),
-                        "operator", token("o", "operator", null),
-                        "admin", token("a", "admin", null),
-                        "join", joinToken(null));
+                        "viewer",
+                        token("v", "viewer", null),
+                        "operator",
+                        token("o", "operator", null),
+                        "admin",
+                        token("a", "admin", null),
+                        "join",
+                        joinToken(null),
+                        "peer",
+                        peerToken());
         assertThat(operations()).hasSizeGreaterThan(90);
         return operations().stream()
                 .map(each ->
                         DynamicTest.dynamicTest(
                                 each.method() + " " + each.path(), () -> check(each, tokens)));
+    }
+
+    private String peerToken() throws Exception {
+        String invitation =
+                json(send(ROOT, "POST", "/v1/mirror-peers/south/invitation", Map.of()))
+                        .path("secret")
+                        .asString();
+        String token = PeerInvitation.newToken();
+        json(
+                send(
+                        PeerInvitation.parse(invitation).orElseThrow().token(),
+                        "POST",
+                        "/v1/peer/pairing",
+                        new MirrorSchemas.PeerPairing(
+                                new UUID(8, 9), List.of("127.0.0.1:1"), "0".repeat(64), token)));
+        return token;
     }
 
     private void check(Operation operation, Map<String, String> tokens) throws Exception {
@@ -65,8 +93,8 @@ class SecureApiTest extends SecureApiFixture {
             assertThat(response.headers().firstValue("WWW-Authenticate")).contains("Bearer");
         }
         List<String> allowed =
-                operation.role().equals("join")
-                        ? List.of("join")
+                operation.role().matches("join|peer")
+                        ? List.of(operation.role())
                         : ROLES.subList(ROLES.indexOf(operation.role()), ROLES.size());
         for (var token : tokens.entrySet()) {
             if (!allowed.contains(token.getKey())) {

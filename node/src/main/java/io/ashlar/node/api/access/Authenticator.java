@@ -34,6 +34,12 @@ public final class Authenticator {
             Optional<NodeIdentity> certificate,
             String forwardedFor,
             String forwardedToken) {
+        Optional<String> bearer() {
+            return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                    ? Optional.of(authorization.substring(BEARER.length()).strip())
+                    : Optional.empty();
+        }
+
         public String origin() {
             return forwardedFor.isEmpty() ? address : forwardedFor + " by " + address;
         }
@@ -59,11 +65,7 @@ public final class Authenticator {
         if (request.certificate.isPresent()) {
             return node(request, request.certificate.get());
         }
-        String header = request.authorization;
-        if (!header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
-            throw refusal("the request has no token");
-        }
-        String secret = header.substring(BEARER.length()).strip();
+        String secret = request.bearer().orElseThrow(() -> refusal("the request has no token"));
         String hash = Secrets.hash(secret);
         if (JoinToken.isJoinToken(secret)) {
             String creator = joinTokens.check(hash).createdBy();

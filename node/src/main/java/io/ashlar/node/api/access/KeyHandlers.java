@@ -17,6 +17,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostRecord;
+import io.ashlar.metadata.state.MirrorPeer;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
@@ -84,6 +85,7 @@ public final class KeyHandlers {
                 .repositories()
                 .values()
                 .forEach(each -> ids.add(each.secrets().key().toString()));
+        state.mirrors().tokenKeys().values().forEach(key -> ids.add(key.toString()));
         answers.values().forEach(answer -> ids.addAll(ids(answer)));
         // This node's keys come last, in the order of its file.
         List<String> own = local.keys().keys().ids().stream().map(KeyId::toString).toList();
@@ -113,6 +115,10 @@ public final class KeyHandlers {
                 (int)
                         state.backups().repositories().values().stream()
                                 .filter(each -> each.secrets().key().toString().equals(id))
+                                .count(),
+                (int)
+                        state.mirrors().tokenKeys().values().stream()
+                                .filter(key -> key.toString().equals(id))
                                 .count());
     }
 
@@ -257,7 +263,9 @@ public final class KeyHandlers {
             int before = volumes + hosts;
             volumes += rotateVolumes(control.current(), own.keys(), newest);
             hosts += rotateHosts(control.current(), own.keys(), newest);
-            int resealed = rotateRepositories(control.current(), own.keys(), newest);
+            int resealed =
+                    rotateRepositories(control.current(), own.keys(), newest)
+                            + rotatePeers(control.current(), own.keys(), newest);
             if (volumes + hosts == before && resealed == 0) {
                 break;
             }
@@ -298,6 +306,29 @@ public final class KeyHandlers {
                 submit(
                         new Command.SetBackupRepository(
                                 repository.with(keys.seal(purpose, secrets)), Optional.of(old)));
+                found++;
+            }
+        }
+        return found;
+    }
+
+    /** Returns how many mirror peers had another key. */
+    private int rotatePeers(ControlState state, ClusterKeys keys, KeyId newest) {
+        int found = 0;
+        for (MirrorPeer peer : state.mirrors().peers().values()) {
+            MirrorPeer.Link link = peer.link().orElse(null);
+            if (link != null && !link.token().key().equals(newest)) {
+                String purpose = MirrorPeer.purpose(peer.name());
+                byte[] token =
+                        keys.open(purpose, link.token())
+                                .orElseThrow(() ->
+                                        unreadable(
+                                                "the token of peer " + peer.name(),
+                                                Optional.of(link.token().key())));
+                submit(
+                        new Command.SetMirrorPeer(
+                                peer.with(link.with(keys.seal(purpose, token))),
+                                Optional.of(peer)));
                 found++;
             }
         }

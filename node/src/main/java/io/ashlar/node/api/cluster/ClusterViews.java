@@ -17,6 +17,7 @@ import io.ashlar.metadata.state.ImportRecord;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.NodeRecord.AdminState;
 import io.ashlar.metadata.state.PgConfig;
@@ -271,6 +272,7 @@ public final class ClusterViews {
                 volume.traits().labels(),
                 QosHandlers.viewIfAny(state.qos().of(volume.id())),
                 imported(volume),
+                standbyOf(volume),
                 volume.key().isPresent() ? true : null,
                 volume.traits().durability() == Durability.REPLICATED
                         ? VolumeHandlers.REPLICATED
@@ -284,9 +286,16 @@ public final class ClusterViews {
         return !state.mappingBook().snapshotViews().containsKey(volume.id());
     }
 
+    private @Nullable String standbyOf(VolumeRecord volume) {
+        Mirror mirror = state.mirrors().byVolume().get(volume.id());
+        return mirror == null || mirror.role() == Mirror.Role.SOURCE ? null : mirror.name();
+    }
+
     private @Nullable Long imported(VolumeRecord volume) {
         ImportRecord running = state.imports().running().get(volume.id());
-        return running == null ? null : running.isChecked() ? running.position() : 0;
+        return running == null || standbyOf(volume) != null
+                ? null
+                : running.isChecked() ? running.position() : 0;
     }
 
     public List<HostSchemas.Mapping> mappings() {

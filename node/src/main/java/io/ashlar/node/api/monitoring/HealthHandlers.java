@@ -16,6 +16,7 @@ import io.ashlar.node.health.BackupMetrics;
 import io.ashlar.node.health.ClusterMetrics;
 import io.ashlar.node.health.HealthChecks;
 import io.ashlar.node.health.HealthCode;
+import io.ashlar.node.health.MirrorMetrics;
 import io.ashlar.node.health.ProjectMetrics;
 import io.ashlar.node.health.Subjects;
 import io.ashlar.node.metrics.VolumeMetrics;
@@ -68,6 +69,8 @@ public final class HealthHandlers {
                                 ? local.metrics()
                                         + ClusterMetrics.of(cluster.survey(state))
                                         + BackupMetrics.of(state.backups())
+                                        + MirrorMetrics.of(
+                                                state.mirrors(), System.currentTimeMillis())
                                 : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
                         + ProjectMetrics.of(ProjectHandlers.visible(control.unfiltered()));
         return new ApiResponse(

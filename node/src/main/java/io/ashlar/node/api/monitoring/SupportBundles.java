@@ -60,6 +60,8 @@ public final class SupportBundles {
                     "backup-repositories",
                     "backup-policies",
                     "restores",
+                    "mirror-peers",
+                    "mirrors",
                     "hosts",
                     "host-groups",
                     "keys",

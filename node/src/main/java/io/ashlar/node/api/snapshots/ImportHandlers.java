@@ -20,18 +20,12 @@ import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.api.volumes.VolumeHandlers;
-import io.ashlar.volume.IoError;
 import io.ashlar.volume.IoRequest;
-import io.ashlar.volume.IoResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,10 +36,6 @@ public final class ImportHandlers {
     /** How long one request compares the volume with the base; the client then repeats it. */
     private static final Duration COMPARE_MAX = Duration.ofSeconds(15);
 
-    /** How long a write is retried after a transient error. */
-    private static final Duration WRITE_MAX = Duration.ofSeconds(25);
-
-    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
     private static final UUID NO_ID = new UUID(0, 0);
 
     private record Found(VolumeRecord volume, ImportRecord running) {
@@ -56,7 +46,7 @@ public final class ImportHandlers {
     }
 
     private final ControlAccess control;
-    private final LocalNode local;
+    private final ImportWrites writes;
     private final VolumeHandlers volumes;
     private final SnapshotHandlers snapshots;
     private final SnapshotContents contents;
@@ -70,7 +60,7 @@ public final class ImportHandlers {
             SnapshotContents contents,
             TransferThrottle throttle) {
         this.control = control;
-        this.local = local;
+        this.writes = new ImportWrites(local);
         this.volumes = volumes;
         this.snapshots = snapshots;
         this.contents = contents;
@@ -118,7 +108,10 @@ public final class ImportHandlers {
         long end = System.nanoTime() + COMPARE_MAX.toNanos();
         ControlState state = control.current();
         VolumeRecord volume = state.volumeNamed(name).orElse(null);
-        ImportRecord running = volume == null ? null : state.imports().running().get(volume.id());
+        ImportRecord running =
+                volume == null || state.mirrors().isStandby(volume.id())
+                        ? null
+                        : state.imports().running().get(volume.id());
         boolean isResumed = Boolean.TRUE.equals(request.resume());
         if (volume != null && running != null) {
             if (!running.stream().equals(stream) || !isResumed) {
@@ -317,6 +310,7 @@ public final class ImportHandlers {
 
     private static Optional<Found> find(ControlState state, String name, @Nullable UUID stream) {
         return state.volumeNamed(name)
+                .filter(volume -> !state.mirrors().isStandby(volume.id()))
                 .flatMap(volume ->
                         Optional.ofNullable(state.imports().running().get(volume.id()))
                                 .filter(running ->
@@ -341,7 +335,11 @@ public final class ImportHandlers {
                             found.volume().id(), offset, checked(offset, request), false);
         }
         return throttle.run(() -> {
-            submit(found, command);
+            writes.submit(
+                    found.volume(),
+                    found.running().stream(),
+                    command,
+                    "free some space, and continue with --resume");
             return ApiResponse.empty();
         });
     }
@@ -396,78 +394,6 @@ public final class ImportHandlers {
                     503, "damaged", "the data was corrupted in transit", "send it again");
         }
         return Payload.of(body, new PieceSums(0, body.length, offset, sums));
-    }
-
-    /**
-     * Retries transient errors, as a host would. A stream writes each range once, so order does not
-     * matter, and a delayed duplicate cannot land in another import.
-     */
-    private void submit(Found found, IoRequest command) {
-        long end = System.nanoTime() + WRITE_MAX.toNanos();
-        while (true) {
-            IoResult result = await(local.importWriter().submit(found.running().stream(), command));
-            if (result instanceof IoResult.Done) {
-                return;
-            }
-            IoError error = result instanceof IoResult.Failed(IoError why) ? why : IoError.INTERNAL;
-            switch (error) {
-                case FENCED, UNREACHABLE, OVERLOADED, ABORTED -> {
-                    if (System.nanoTime() > end) {
-                        throw slow();
-                    }
-                    sleep(RETRY_DELAY);
-                }
-                case OUT_OF_SPACE ->
-                        throw new ApiException(
-                                409,
-                                "out_of_space",
-                                "there is no free space in the pool of volume "
-                                        + found.volume().name(),
-                                "free some space, and continue with --resume");
-                case RESERVATION_CONFLICT, NO_SUCH_VOLUME ->
-                        throw new ApiException(
-                                409,
-                                "no_import",
-                                "the import into volume " + found.volume().name() + " is over",
-                                "start it again");
-                default ->
-                        throw new ApiException(
-                                500,
-                                "not_written",
-                                "a write failed: " + error,
-                                "look at the log of the volume's owner");
-            }
-        }
-    }
-
-    private static IoResult await(CompletableFuture<IoResult> submitted) {
-        try {
-            return submitted.get(WRITE_MAX.toSeconds(), TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
-        } catch (TimeoutException e) {
-            throw slow();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
-    }
-
-    private static void sleep(Duration time) {
-        try {
-            Thread.sleep(time);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw slow();
-        }
-    }
-
-    private static ApiException slow() {
-        return new ApiException(
-                503,
-                "no_owner",
-                "the volume's owner does not take writes",
-                "'ashlar status' shows what is down; try again");
     }
 
     /** Records that everything before an offset is written, for a resume. */

@@ -49,7 +49,7 @@ public final class SnapshotContents {
     /** Header with the CRC-32C of a piece, eight hexadecimal digits. */
     static final String CHECKSUM_HEADER = "Ashlar-Crc32c";
 
-    static final String BINARY = "application/octet-stream";
+    public static final String BINARY = "application/octet-stream";
 
     private static final int EXTENTS_MAX = 10_000;
     private static final int TIMEOUT_SECONDS = 30;

@@ -1,4 +1,4 @@
-package io.ashlar.node.backup;
+package io.ashlar.node.api.snapshots;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /**
  * Delays its callers so that they do not exceed a rate. An interrupt ends the delay. Thread-safe.
  */
-final class Pacer implements LongConsumer {
+public final class Pacer implements LongConsumer {
     /** How much unused time may be made up for. */
     private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -18,7 +18,7 @@ final class Pacer implements LongConsumer {
     /**
      * @param bytesPerSecond 0 for no limit; asked each time
      */
-    Pacer(LongSupplier bytesPerSecond) {
+    public Pacer(LongSupplier bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 

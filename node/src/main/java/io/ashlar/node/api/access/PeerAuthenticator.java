@@ -1,0 +1,53 @@
+package io.ashlar.node.api.access;
+
+import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.Caller;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.security.PeerInvitation;
+import io.ashlar.security.Secrets;
+import java.util.Optional;
+
+/** Authenticates mirror peers. An open cluster needs that too, to know which peer is calling. */
+public final class PeerAuthenticator {
+    private final ControlAccess control;
+
+    public PeerAuthenticator(ControlAccess control) {
+        this.control = control;
+    }
+
+    /**
+     * Empty unless the request has a peer's token. Throws an {@link ApiException} if that is not
+     * valid.
+     */
+    public Optional<Caller> authenticate(Authenticator.Presented request) {
+        return request.bearer()
+                .filter(PeerInvitation::isToken)
+                .map(token -> grant(Secrets.hash(token)))
+                .map(peer -> new Caller(request.address(), "peer", peer.name(), peer));
+    }
+
+    private Caller.OfPeer grant(String hash) {
+        if (!control.isInTouch()) {
+            throw ApiException.outOfTouch(
+                    "this node has no contact with a leader", "start the nodes that are down");
+        }
+        long now = System.currentTimeMillis();
+        for (MirrorPeer peer : control.current().mirrors().peers().values()) {
+            boolean isPaired =
+                    peer.link().filter(link -> link.tokenHash().equals(hash)).isPresent();
+            if (isPaired
+                    || peer.invitation()
+                            .filter(each ->
+                                    each.tokenHash().equals(hash) && now < each.expiresMillis())
+                            .isPresent()) {
+                return new Caller.OfPeer(peer.name(), hash, isPaired);
+            }
+        }
+        throw new ApiException(
+                401,
+                "unauthenticated",
+                "the token was revoked, or is a used or expired invitation",
+                "pair the clusters again, starting with 'ashlar mirror peer invite'");
+    }
+}

@@ -1,0 +1,88 @@
+package io.ashlar.node.api.mirrors;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.node.health.MirrorChecks;
+import java.time.Instant;
+import java.util.List;
+
+/** Mirrors as the API shows them. */
+final class MirrorViews {
+    private MirrorViews() {}
+
+    static List<MirrorSchemas.MirrorStatus> all(ControlState state) {
+        return state.mirrors().all().values().stream().map(mirror -> of(state, mirror)).toList();
+    }
+
+    static MirrorSchemas.MirrorStatus of(ControlState state, Mirror mirror) {
+        long now = System.currentTimeMillis();
+        Mirror.Settings settings = mirror.settings();
+        Mirror.Verification verification = mirror.verification();
+        int arrived =
+                mirror.role().sends()
+                        ? mirror.recoveryPoint().map(mirror.points()::indexOf).orElse(-1) + 1
+                        : mirror.points().size();
+        return new MirrorSchemas.MirrorStatus(
+                mirror.name(),
+                mirror.peer(),
+                mirror.role().label(),
+                summary(mirror, now),
+                mirror.volumes().keySet().stream()
+                        .map(id -> VolumeRules.present(state, id).name())
+                        .toList(),
+                settings.rpoSeconds(),
+                settings.bytesPerSecond(),
+                settings.isPaused(),
+                mirror.recoveryPoint().map(point -> time(point.millis())).orElse(null),
+                mirror.lagMillis(now).map(lag -> lag / 1000).orElse(null),
+                mirror.points().stream().skip(arrived).map(MirrorPoint::id).toList(),
+                mirror.transfer()
+                        .map(transfer -> progress(state, mirror, transfer.done()))
+                        .orElse(null),
+                mirror.receivedBytes(),
+                verification.running().map(cursor -> progress(state, mirror, cursor)).orElse(null),
+                verification.passedMillis() == 0 ? null : time(verification.passedMillis()),
+                verification.mismatch().isEmpty() ? null : verification.mismatch(),
+                MirrorChecks.error(mirror).orElse(null));
+    }
+
+    private static String summary(Mirror mirror, long nowMillis) {
+        if (mirror.problems().isSplit()) {
+            return "split-brain";
+        } else if (!mirror.verification().mismatch().isEmpty()) {
+            return "mismatch";
+        } else if (mirror.settings().isPaused()) {
+            return "paused";
+        } else if (MirrorChecks.error(mirror).isPresent()) {
+            return "failed";
+        } else if (mirror.role() == Role.DEMOTED || mirror.role() == Role.RELEASED) {
+            return "failing-over";
+        } else if (mirror.recoveryPoint()
+                .filter(point -> point.layers().size() == mirror.volumes().size())
+                .isEmpty()) {
+            return "copying";
+        }
+        return MirrorChecks.isLagging(mirror, nowMillis) ? "lagging" : "ok";
+    }
+
+    private static MirrorSchemas.MirrorProgress progress(
+            ControlState state, Mirror mirror, Mirror.Cursor cursor) {
+        long done = 0;
+        long total = 0;
+        for (VolumeId id : mirror.volumes().keySet()) {
+            long bytes = VolumeRules.present(state, id).bytes();
+            done += Math.min(bytes, cursor.offsetIn(id));
+            total += bytes;
+        }
+        return new MirrorSchemas.MirrorProgress(done, total);
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochSecond(millis / 1000).toString();
+    }
+}

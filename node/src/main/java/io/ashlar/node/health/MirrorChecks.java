@@ -1,0 +1,68 @@
+package io.ashlar.node.health;
+
+import io.ashlar.api.HealthSchemas.Condition;
+import io.ashlar.metadata.state.Mirror;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Checks mirrors. */
+public final class MirrorChecks {
+    private MirrorChecks() {}
+
+    static void run(ClusterSurvey survey, Consumer<Condition> raise) {
+        for (Mirror mirror : survey.state().mirrors().all().values()) {
+            String subject = "mirror/" + mirror.name();
+            String start = "mirror " + mirror.name();
+            if (mirror.problems().isSplit()) {
+                raise.accept(
+                        HealthCode.MIRROR_SPLIT_BRAIN.about(
+                                subject,
+                                start + " has diverged from peer " + mirror.peer(),
+                                "run 'ashlar mirror resync' on the cluster whose data is to be replaced; it is kept as snapshots"));
+            }
+            if (!mirror.verification().mismatch().isEmpty()) {
+                raise.accept(
+                        HealthCode.MIRROR_MISMATCH.about(
+                                subject,
+                                start + ": " + mirror.verification().mismatch(),
+                                "copy it again with 'ashlar mirror resync'"));
+            }
+            error(mirror)
+                    .ifPresent(error ->
+                            raise.accept(
+                                    BackupChecks.about(
+                                            HealthCode.MIRROR_FAILED,
+                                            subject,
+                                            start + ": " + error)));
+            if (mirror.settings().isPaused()) {
+                raise.accept(
+                        HealthCode.MIRROR_LAGGING.about(
+                                subject, start + " is paused", "run 'ashlar mirror resume'"));
+            } else if (isLagging(mirror, survey.nowMillis())) {
+                Instant point =
+                        Instant.ofEpochSecond(mirror.recoveryPoint().orElseThrow().millis() / 1000);
+                raise.accept(
+                        HealthCode.MIRROR_LAGGING.about(
+                                subject,
+                                start + " misses its RPO: its recovery point is " + point,
+                                "check the link and the clocks, or raise its rate limit or its RPO"));
+            }
+        }
+    }
+
+    public static boolean isLagging(Mirror mirror, long nowMillis) {
+        return mirror.lagMillis(nowMillis).orElse(0L) > mirror.settings().rpoSeconds() * 1000;
+    }
+
+    /** This cluster's failure or else the peer's, as "problem; remedy". */
+    public static Optional<String> error(Mirror mirror) {
+        Mirror.Problems problems = mirror.problems();
+        if (!problems.error().isEmpty()) {
+            return Optional.of(problems.error());
+        }
+        return problems.peerError().isEmpty()
+                ? Optional.empty()
+                : Optional.of("on peer " + mirror.peer() + ", " + problems.peerError());
+    }
+}

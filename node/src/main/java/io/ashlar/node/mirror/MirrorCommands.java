@@ -1,0 +1,92 @@
+package io.ashlar.node.mirror;
+
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Names;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ControlAccess;
+import io.ashlar.node.api.snapshots.SnapshotHandlers;
+import io.ashlar.node.api.volumes.VolumeHandlers;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.function.Function;
+
+/** Submits changes of mirrors, behind a barrier if they need one. Blocks. Thread-safe. */
+public final class MirrorCommands {
+    private final ControlAccess control;
+    private final SnapshotHandlers snapshots;
+    private final VolumeHandlers volumes;
+
+    public MirrorCommands(
+            ControlAccess control, SnapshotHandlers snapshots, VolumeHandlers volumes) {
+        this.control = control;
+        this.snapshots = snapshots;
+        this.volumes = volumes;
+    }
+
+    /**
+     * @param expectedRevision 0 for any
+     */
+    public void submit(Mirror mirror, long expectedRevision, MirrorChange change) {
+        Function<SortedMap<VolumeId, Long>, Command> command =
+                held -> new Command.ChangeMirror(mirror.id(), expectedRevision, held, change);
+        List<VolumeRecord> held =
+                mirror.volumes().keySet().stream()
+                        .map(control.newest().volumes()::get)
+                        .filter(Objects::nonNull)
+                        .toList();
+        if (change instanceof MirrorChange.BehindBarrier && !held.isEmpty()) {
+            snapshots.change(held, command);
+        } else {
+            control.submit(command.apply(Collections.emptySortedMap()));
+        }
+    }
+
+    /** Throws an {@link ApiException} if this cluster cannot have copies of a peer's volumes. */
+    public void checkCopies(List<PeerVolume> copies, String pool) {
+        ControlState state = control.newest();
+        VolumeHandlers.pool(state, pool);
+        for (PeerVolume copy : copies) {
+            String name = String.valueOf(copy.name());
+            if (state.volumeNamed(name).isPresent()) {
+                throw new ApiException(
+                        409,
+                        "exists",
+                        "the destination has another volume " + name,
+                        "rename one of the two");
+            }
+            if (!state.projects().admits(name)) {
+                throw ApiException.invalid(
+                        "the destination cannot have a volume " + Names.quoted(name),
+                        "create its project there");
+            }
+        }
+    }
+
+    /** The command that creates the copy of a peer's volume. */
+    Command creation(PeerVolume volume, long bytes, String pool) {
+        checkCopies(List.of(volume), pool);
+        return volumes.creation(
+                new VolumeSchemas.CreateVolume(
+                        volume.name(),
+                        null,
+                        bytes,
+                        pool,
+                        volume.chunkBytes(),
+                        volume.logicalBlockBytes(),
+                        null,
+                        null,
+                        volume.encrypted(),
+                        null,
+                        null,
+                        null));
+    }
+}

@@ -1,0 +1,262 @@
+package io.ashlar.node.mirror;
+
+import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.PlainHttp;
+import io.ashlar.api.SnapshotSchemas;
+import io.ashlar.common.Reason;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.node.api.ApiException;
+import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.Json;
+import io.ashlar.security.ClusterTrust;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/**
+ * Requests to the API of a peer cluster, spread over its nodes. Every request is safe to repeat.
+ * Failures are {@link ApiException}s. Thread-safe.
+ */
+public final class PeerClient implements AutoCloseable {
+    static final int READS_MAX = 16;
+
+    private static final int SHORT_REQUESTS_MAX = 4;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(4);
+
+    /** Below the time in which an operator's request must begin its first step. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(12);
+
+    /** For 1 MiB on a slow link. */
+    private static final Duration READ_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final long AVOID_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int BODY_BYTES_MAX = 4 << 20;
+
+    private final String name;
+    private final UUID cluster;
+    private final List<String> urls;
+    private final String token;
+    private final HttpClient http;
+    private final Semaphore reads = new Semaphore(READS_MAX, true);
+    private final Semaphore shortRequests = new Semaphore(SHORT_REQUESTS_MAX, true);
+    private final AtomicInteger turn = new AtomicInteger();
+    private final Map<String, Long> failedNanos = new ConcurrentHashMap<>();
+
+    public PeerClient(String name, MirrorPeer.Link link, String token) {
+        this.name = name;
+        this.cluster = link.cluster();
+        this.token = token;
+        boolean isSecure = !link.caFingerprint().isEmpty();
+        urls =
+                link.addresses().stream()
+                        .map(address -> (isSecure ? "https://" : "http://") + address)
+                        .toList();
+        HttpClient.Builder builder = PlainHttp.client(CONNECT_TIMEOUT);
+        if (isSecure) {
+            builder.sslContext(ClusterTrust.pinned(link.caFingerprint()).context());
+        }
+        http = builder.executor(Executors.newVirtualThreadPerTaskExecutor()).build();
+    }
+
+    public void pair(MirrorSchemas.PeerPairing pairing) {
+        send("/v1/peer/pairing", pairing, shortRequests, SHORT_TIMEOUT);
+    }
+
+    public void offer(UUID mirror, MirrorSchemas.PeerOffer offer) {
+        send("/v1/peer/mirrors/" + mirror, offer, shortRequests, SHORT_TIMEOUT);
+    }
+
+    /** A linearizable read of the peer's side. */
+    public PeerReport report(UUID mirror) {
+        PeerReport report =
+                parse(
+                        send("/v1/peer/mirrors/" + mirror, null, shortRequests, SHORT_TIMEOUT),
+                        PeerReport.class);
+        if (!cluster.equals(report.cluster())) {
+            throw wrongServer();
+        }
+        return report;
+    }
+
+    /** One volume of one of the peer's points. */
+    record Remote(UUID mirror, UUID point, UUID key) {
+        String path() {
+            return "/v1/peer/mirrors/" + mirror + "/points/" + point + "/" + key;
+        }
+    }
+
+    SnapshotSchemas.Extents extents(Remote volume, Optional<UUID> base, long offset) {
+        return parse(
+                read(
+                        volume.path()
+                                + "/extents?offset="
+                                + offset
+                                + base.map(id -> "&base=" + id).orElse("")),
+                SnapshotSchemas.Extents.class);
+    }
+
+    /** Compressed; see {@link Window#decompress}. */
+    byte[] data(Remote volume, Window window) {
+        return read(volume.path() + "/data?ranges=" + window.text());
+    }
+
+    MirrorSchemas.PeerDigest digest(Remote volume, long offset) {
+        return parse(
+                read(volume.path() + "/digest?offset=" + offset), MirrorSchemas.PeerDigest.class);
+    }
+
+    private byte[] read(String path) {
+        return send(path, null, reads, READ_TIMEOUT);
+    }
+
+    private byte[] send(String path, @Nullable Object body, Semaphore slots, Duration timeout) {
+        try {
+            if (!slots.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw unreachable("earlier requests are still waiting");
+            }
+            try {
+                return sendToAny(path, body, timeout);
+            } finally {
+                slots.release();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw unreachable("interrupted");
+        }
+    }
+
+    private byte[] sendToAny(String path, @Nullable Object body, Duration timeout)
+            throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        ApiException failure = unreachable("timed out");
+        for (String url : inOrder()) {
+            long left = end - System.nanoTime();
+            if (left <= 0) {
+                break;
+            }
+            var answer =
+                    http.sendAsync(
+                            request(url + path, body, timeout),
+                            HttpResponse.BodyHandlers.limiting(
+                                    HttpResponse.BodyHandlers.ofByteArray(), BODY_BYTES_MAX));
+            try {
+                HttpResponse<byte[]> response = answer.get(left, TimeUnit.NANOSECONDS);
+                if (response.statusCode() / 100 == 2) {
+                    failedNanos.remove(url);
+                    return response.body();
+                }
+                failure = refusal(response);
+                if (response.statusCode() < 500) {
+                    throw failure;
+                }
+            } catch (ExecutionException e) {
+                failure =
+                        unreachable(
+                                Reason.of(
+                                        e.getCause() instanceof IOException cause
+                                                ? cause
+                                                : new IOException(e.getCause())));
+            } catch (TimeoutException _) {
+                failure = unreachable("timed out");
+            } finally {
+                answer.cancel(true);
+            }
+            failedNanos.put(url, System.nanoTime());
+        }
+        throw failure;
+    }
+
+    private HttpRequest request(String url, @Nullable Object body, Duration timeout) {
+        // Up to the response's headers; this leaves time for another node.
+        Duration headers = Duration.ofSeconds(Math.min(20, timeout.toSeconds() / 2));
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(url))
+                        .timeout(headers)
+                        .header("Authorization", "Bearer " + token);
+        if (body != null) {
+            request.header("Content-Type", ApiResponse.JSON)
+                    .POST(
+                            HttpRequest.BodyPublishers.ofByteArray(
+                                    Json.PEERS.writeValueAsBytes(body)));
+        }
+        return request.build();
+    }
+
+    /** Round robin; nodes that have failed lately come last, the latest failure at the end. */
+    private List<String> inOrder() {
+        long now = System.nanoTime();
+        Map<String, Long> failed = Map.copyOf(failedNanos);
+        List<String> order = new ArrayList<>(urls);
+        Collections.rotate(order, turn.getAndIncrement());
+        order.sort(
+                Comparator.comparingLong(url ->
+                        Math.max(-AVOID_NANOS, failed.getOrDefault(url, now - AVOID_NANOS) - now)));
+        return order;
+    }
+
+    private ApiException refusal(HttpResponse<byte[]> response) {
+        ClusterSchemas.Failure failure = parse(response.body(), ClusterSchemas.Failure.class);
+        return new ApiException(
+                409,
+                "peer_refused",
+                "peer " + name + ": " + printable(failure.message()),
+                printable(failure.remedy()));
+    }
+
+    /** The peer's text reaches logs, terminals and the control state. */
+    static String printable(@Nullable String text) {
+        String plain = String.valueOf(text).replaceAll("[^ -~]", "?");
+        return plain.substring(0, Math.min(plain.length(), Limits.BACKUP_ERROR_MAX));
+    }
+
+    private <T> T parse(byte[] body, Class<T> type) {
+        try {
+            return Json.PEERS.readValue(body, type);
+        } catch (JacksonException _) {
+            throw wrongServer();
+        }
+    }
+
+    private ApiException wrongServer() {
+        return new ApiException(
+                409,
+                "peer_unreachable",
+                "another server answers at an address of peer " + name,
+                "correct them with 'ashlar mirror peer set'");
+    }
+
+    private ApiException unreachable(String why) {
+        return new ApiException(
+                409,
+                "peer_unreachable",
+                "peer " + name + " cannot be reached (" + printable(why) + ")",
+                "check the link, and that every node can connect to " + String.join(", ", urls));
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

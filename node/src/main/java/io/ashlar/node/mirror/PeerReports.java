@@ -1,0 +1,112 @@
+package io.ashlar.node.mirror;
+
+import io.ashlar.api.MirrorSchemas.PeerPoint;
+import io.ashlar.api.MirrorSchemas.PeerReport;
+import io.ashlar.api.MirrorSchemas.PeerVolume;
+import io.ashlar.common.VolumeId;
+import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.Mirror.Role;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.VolumeRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** What the two sides of a mirror tell each other, and what follows from a pair of reports. */
+public final class PeerReports {
+    private PeerReports() {}
+
+    public static PeerReport of(ControlState state, Mirror mirror) {
+        Mirror.Settings settings = mirror.settings();
+        return new PeerReport(
+                state.clusterId(),
+                mirror.role().label(),
+                volumes(state, mirror.volumes()),
+                mirror.points().stream().map(point -> point(state, mirror, point)).toList(),
+                settings.rpoSeconds(),
+                settings.bytesPerSecond(),
+                settings.isPaused(),
+                mirror.isRecovered(),
+                !mirror.verification().mismatch().isEmpty(),
+                mirror.problems().error());
+    }
+
+    public static List<PeerVolume> volumes(ControlState state, Map<VolumeId, UUID> keys) {
+        List<PeerVolume> all = new ArrayList<>();
+        keys.forEach((id, key) -> {
+            VolumeRecord volume = VolumeRules.present(state, id);
+            all.add(
+                    new PeerVolume(
+                            key,
+                            volume.name(),
+                            volume.chunkBytes(),
+                            volume.logicalBlockBytes(),
+                            volume.key().isPresent()));
+        });
+        return all;
+    }
+
+    private static PeerPoint point(ControlState state, Mirror mirror, MirrorPoint point) {
+        Map<UUID, Long> sizes = new TreeMap<>();
+        mirror.volumes()
+                .forEach((id, key) -> {
+                    SnapshotRecord snapshot = point.snapshotOf(VolumeRules.present(state, id));
+                    if (snapshot != null) {
+                        sizes.put(key, snapshot.bytes());
+                    }
+                });
+        return new PeerPoint(point.id(), point.millis(), sizes, point.isAbandoned());
+    }
+
+    public static Role role(PeerReport report) {
+        return Role.valueOf(report.role().toUpperCase(Locale.ROOT));
+    }
+
+    static Optional<PeerPoint> find(PeerReport report, UUID point) {
+        return report.points().stream().filter(each -> each.id().equals(point)).findFirst();
+    }
+
+    /** Whether {@code other} has the newest point of {@code side}. */
+    static boolean hasNewest(PeerReport other, PeerReport side) {
+        return !side.points().isEmpty() && find(other, side.points().getLast().id()).isPresent();
+    }
+
+    static boolean haveSameNewest(PeerReport one, PeerReport other) {
+        return hasNewest(other, one)
+                && one.points().getLast().id().equals(other.points().getLast().id());
+    }
+
+    /** The source's newest point that the destination has too. */
+    static Optional<PeerPoint> common(PeerReport source, PeerReport destination) {
+        return source.points().reversed().stream()
+                .filter(point -> find(destination, point.id()).isPresent())
+                .findFirst();
+    }
+
+    /** Whether neither side can follow the other without discarding data. */
+    public static boolean isSplit(PeerReport one, PeerReport other) {
+        return (role(one).sends() || role(other).sends())
+                && !mayFollow(one, other)
+                && !mayFollow(other, one);
+    }
+
+    static boolean mayFollow(PeerReport side, PeerReport source) {
+        return role(source).sends()
+                && switch (role(side)) {
+                    case SOURCE -> false;
+                    case DEMOTED, RELEASED -> hasNewest(source, side);
+                    case DESTINATION ->
+                            !side.recovered()
+                                    && (side.points().isEmpty()
+                                            || side.points().getLast().abandoned()
+                                            || hasNewest(source, side));
+                };
+    }
+}
