@@ -27,6 +27,7 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
 import io.ashlar.cli.common.SnapshotName;
 import io.ashlar.cli.dev.DevCommand;
+import io.ashlar.cli.mirror.MirrorCommand;
 import io.ashlar.cli.text.AuditText;
 import io.ashlar.cli.text.CapacityText;
 import io.ashlar.cli.text.StatusText;
@@ -74,6 +75,7 @@ public final class Main implements Runnable {
                             Map.entry("volume", VolumeCommand.class),
                             Map.entry("snapshot", SnapshotCommand.class),
                             Map.entry("backup", BackupCommand.class),
+                            Map.entry("mirror", MirrorCommand.class),
                             Map.entry("node", NodeCommand.class),
                             Map.entry("host", HostCommand.class),
                             Map.entry("host-group", HostGroupCommand.class),

@@ -108,6 +108,10 @@ class ContractTest {
             answer = "{\"mappings\": []}";
         } else if (path.equals("/v1/recovery/backup")) {
             answer = "{\"contents\": \"\", \"current\": true}";
+        } else if (path.startsWith("/v1/mirrors/shop")) {
+            answer = "{\"role\": \"source\", \"pendingPoints\": []}";
+        } else if (path.startsWith("/v1/mirrors/web")) {
+            answer = "{\"role\": \"destination\", \"verified\": \"2026-12-01T00:00:00Z\"}";
         } else if (path.endsWith("/check")) {
             answer = "[]";
         } else if (path.equals("/v1/paths")) {

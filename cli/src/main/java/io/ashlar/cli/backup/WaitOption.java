@@ -6,7 +6,7 @@ import io.ashlar.api.HealthSchemas;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Connection;
-import io.ashlar.cli.text.Progress;
+import io.ashlar.cli.text.PolledProgress;
 import io.ashlar.common.PrintableText;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
@@ -62,7 +61,7 @@ final class WaitOption {
 
     private static JsonNode await(
             Connection connection, String name, Predicate<BackupSchemas.BackupPolicy> isBusy) {
-        var bar = new Bar(connection);
+        var bar = new PolledProgress(connection);
         try {
             while (true) {
                 JsonNode json = connection.client().get(PolicyCommand.path(name));
@@ -109,7 +108,7 @@ final class WaitOption {
     }
 
     private static void await(Connection connection, List<BackupSchemas.Fill> fills) {
-        var bar = new Bar(connection);
+        var bar = new PolledProgress(connection);
         long total = fills.stream().mapToLong(BackupSchemas.Fill::bytes).sum();
         long before = 0;
         try {
@@ -151,35 +150,6 @@ final class WaitOption {
                 throw CliException.failed(
                         PrintableText.escape(condition.message() + "; " + condition.remedy())
                                 + ". The cluster keeps retrying");
-            }
-        }
-    }
-
-    /** A progress bar that starts again when the position goes back. */
-    private static final class Bar {
-        private final Connection connection;
-        private @Nullable Progress progress;
-        private long position;
-        private long total;
-
-        Bar(Connection connection) {
-            this.connection = connection;
-        }
-
-        void show(long done, long of) {
-            if (progress == null || done < position || of != total) {
-                end();
-                progress = new Progress(connection.err(), done, of);
-                position = done;
-                total = of;
-            }
-            progress.at(done, done - position);
-            position = done;
-        }
-
-        void end() {
-            if (progress != null) {
-                progress.end();
             }
         }
     }

@@ -82,14 +82,15 @@ public final class KeyCommand {
     }
 
     private static String keys(List<ClusterSchemas.Key> keys) {
-        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES");
+        Table table = new Table("KEY", "NODES", "VOLUMES", "HOSTS", "REPOSITORIES", "PEERS");
         for (ClusterSchemas.Key key : keys) {
             table.row(
                     key.id(),
                     key.nodes().stream().map(String::valueOf).collect(Collectors.joining(", ")),
                     key.volumes(),
                     key.hosts(),
-                    Objects.requireNonNullElse(key.repositories(), 0));
+                    Objects.requireNonNullElse(key.repositories(), 0),
+                    Objects.requireNonNullElse(key.peers(), 0));
         }
         return table.render();
     }

@@ -390,6 +390,11 @@ public final class StatusText {
                     .append(", on the disks after a flush\n");
         }
         text.append("limits       ").append(QosOptions.text(volume.qos())).append('\n');
+        if (volume.standbyOf() != null) {
+            text.append("standby      of mirror ")
+                    .append(volume.standbyOf())
+                    .append("; hosts see it after a failover\n");
+        }
         if (volume.imported() != null) {
             text.append("imported     up to ")
                     .append(ByteSize.format(volume.imported()))

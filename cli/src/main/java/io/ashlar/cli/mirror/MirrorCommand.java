@@ -1,0 +1,367 @@
+package io.ashlar.cli.mirror;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.MirrorStatus;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.commands.ClusterCommand;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar mirror}. */
+@Command(
+        name = "mirror",
+        description = "Mirror volumes to a second cluster, and fail over to it.",
+        subcommands = PeerCommand.class)
+public final class MirrorCommand {
+    private static final String PATH = "/v1/mirrors";
+
+    static String path(String name) {
+        return PATH + "/" + ApiClient.segment(name);
+    }
+
+    /** The settings of a mirror; one that is absent stays as it is. */
+    static final class Settings {
+        @Option(
+                names = "--peer",
+                paramLabel = "NAME",
+                description = "The destination; default: the only peer.")
+        @Nullable String peer;
+
+        @Option(
+                names = "--pool",
+                paramLabel = "NAME",
+                description = "The destination's pool for a new mirror; default: default.")
+        @Nullable String pool;
+
+        @Option(
+                names = "--rpo",
+                paramLabel = "TIME",
+                description = "How far the copies may lag, 10s to 7d; default: 60s.")
+        @Nullable String rpo;
+
+        @Option(
+                names = "--rate",
+                paramLabel = "SIZE",
+                description = "Limit the link to this much per second; default: 0, for no limit.")
+        @Nullable String rate;
+    }
+
+    @Command(
+            name = "set",
+            description = {
+                "Create a mirror on its source, or change it.",
+                "Its volumes are copied together, as of one moment. Settings that are not given stay as they are."
+            })
+    void set(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Mixin Settings settings,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
+            @Parameters(
+                            index = "1..*",
+                            arity = "0..*",
+                            paramLabel = "VOLUME",
+                            description = "All of its volumes.")
+                    @Nullable List<String> volumes) {
+        var wanted =
+                new MirrorSchemas.SetMirror(
+                        settings.peer,
+                        volumes,
+                        settings.pool,
+                        settings.rpo == null
+                                ? null
+                                : ClusterCommand.seconds(connection, settings.rpo),
+                        ClusterCommand.bytes(connection, settings.rate),
+                        null);
+        List<String> removed =
+                volumes != null && confirmation.showsAction()
+                        ? removed(connection, name, volumes)
+                        : List.of();
+        if (removed.isEmpty() && !confirmation.isDryRun()) {
+            show(connection, connection.client().change("PUT", path(name), wanted));
+        } else {
+            String what =
+                    "set mirror "
+                            + name
+                            + (removed.isEmpty()
+                                    ? ""
+                                    : ", and stop mirroring " + String.join(", ", removed));
+            confirmation.change(
+                    connection,
+                    new Confirmation.Action(what, true),
+                    "PUT",
+                    path(name),
+                    wanted,
+                    MirrorText::details);
+        }
+    }
+
+    private static List<String> removed(Connection connection, String name, List<String> kept) {
+        return Stream.of(Views.of(connection.client().get(PATH), MirrorStatus[].class))
+                .filter(mirror -> mirror.name().equals(name))
+                .flatMap(mirror -> mirror.volumes().stream())
+                .filter(volume -> !kept.contains(volume))
+                .toList();
+    }
+
+    private static void show(Connection connection, JsonNode json) {
+        connection.print(json, () -> MirrorText.details(json));
+    }
+
+    @Command(name = "status", description = "List the mirrors with their lag, or show one.")
+    void status(
+            @Mixin Connection connection,
+            @Parameters(arity = "0..1", paramLabel = "NAME", description = "The mirror.")
+                    @Nullable String name) {
+        JsonNode json = connection.client().get(name == null ? PATH : path(name));
+        connection.print(
+                json, () -> name == null ? MirrorText.list(json) : MirrorText.details(json));
+    }
+
+    @Command(
+            name = "sync",
+            description = "On the source, take a point now and wait until the destination has it.")
+    void sync(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        List<UUID> pending =
+                MirrorText.parse(connection.client().change("POST", path(name) + "/sync", null))
+                        .pendingPoints();
+        show(
+                connection,
+                MirrorWait.until(
+                        connection,
+                        name,
+                        "The point is transferred when that is resolved",
+                        mirror -> {
+                            if (!mirror.role().equals("source")) {
+                                throw CliException.failed(
+                                        "this cluster is no longer the source; look at 'ashlar mirror status'");
+                            }
+                            return Collections.disjoint(mirror.pendingPoints(), pending);
+                        }));
+    }
+
+    @Command(name = "pause", description = "Stop transfers until 'resume'.")
+    void pause(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        setPaused(connection, name, true);
+    }
+
+    @Command(name = "resume", description = "Continue transfers where they were paused.")
+    void resume(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        setPaused(connection, name, false);
+    }
+
+    private static void setPaused(Connection connection, String name, boolean isPaused) {
+        show(
+                connection,
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                path(name),
+                                new MirrorSchemas.SetMirror(
+                                        null, null, null, null, null, isPaused)));
+    }
+
+    @Command(
+            name = "failover",
+            description = {
+                "On the source, make the peer the source without losing a write.",
+                "Stop the hosts first: they lose the volumes at once. The mirror then runs in the other direction."
+            })
+    void failover(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        var action =
+                new Confirmation.Action(
+                        "take the volumes of mirror "
+                                + name
+                                + " from this cluster's hosts, and make the peer the source",
+                        false);
+        if (confirmation.isDryRun()) {
+            confirmation.change(
+                    connection, action, "POST", path(name) + "/failover", null, _ -> "");
+            return;
+        }
+        confirmation.confirm(action);
+        connection.client().change("POST", path(name) + "/failover", null);
+        JsonNode json =
+                MirrorWait.until(
+                        connection,
+                        name,
+                        "The failover continues when that is resolved; to undo it, run 'ashlar mirror promote "
+                                + name
+                                + "'",
+                        mirror -> mirror.role().matches("source|destination"));
+        MirrorStatus mirror = MirrorText.parse(json);
+        if (mirror.role().equals("source")) {
+            throw CliException.failed("the failover was undone; this cluster is still the source");
+        }
+        connection.print(
+                json,
+                () ->
+                        "peer "
+                                + mirror.peer()
+                                + " is now the source of mirror "
+                                + name
+                                + ", and has every write\n");
+    }
+
+    @Command(
+            name = "promote",
+            description = {
+                "Make this cluster the source, without the peer.",
+                "On a destination this needs --force, and writes after the recovery point are missing. It also undoes an unfinished failover."
+            })
+    void promote(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
+            @Option(
+                            names = "--force",
+                            description = "The source is lost, or its hosts are stopped.")
+                    boolean isForced) {
+        String point =
+                isForced && confirmation.showsAction()
+                        ? MirrorText.asOf(connection.client().get(path(name)))
+                        : "";
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "serve the volumes of mirror " + name + " from this cluster" + point,
+                        false),
+                "POST",
+                path(name) + "/promote?force=" + isForced,
+                null,
+                json ->
+                        "this cluster is now the source of mirror "
+                                + name
+                                + (isForced ? MirrorText.asOf(json) : "")
+                                + "\n");
+    }
+
+    @Command(
+            name = "resync",
+            description = {
+                "After a split brain, replace this cluster's data by the peer's.",
+                "The present contents are kept as snapshots. Only changes since the last common point are copied."
+            })
+    void resync(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "take the volumes of mirror "
+                                + name
+                                + " from this cluster's hosts, keep their contents as snapshots, and replace them by the peer's",
+                        true),
+                "POST",
+                path(name) + "/resync",
+                null,
+                _ ->
+                        "this cluster is now the destination of mirror "
+                                + name
+                                + "; its former contents are in the snapshots before-resync-*\n");
+    }
+
+    @Command(
+            name = "rehearse",
+            description =
+                    "Clone all volumes from the newest point, to try a failover while the mirror continues.")
+    void rehearse(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
+            @Option(
+                            names = "--suffix",
+                            paramLabel = "TEXT",
+                            defaultValue = "-rehearsal",
+                            description = "Appended to the volumes' names; default: -rehearsal.")
+                    String suffix) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                path(name) + "/rehearse",
+                                new MirrorSchemas.RehearseMirror(suffix));
+        connection.print(
+                json,
+                () ->
+                        "the clones are called VOLUME"
+                                + suffix
+                                + "; map them to test hosts, and delete them afterwards\n");
+    }
+
+    @Command(
+            name = "verify",
+            description = {
+                "On the destination, compare all data with the source; exit code 1 if it differs.",
+                "Only hashes cross the link. An interrupt does not stop it."
+            })
+    void verify(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.")
+                    String name) {
+        connection.client().change("POST", path(name) + "/verify", null);
+        JsonNode json =
+                MirrorWait.until(
+                        connection,
+                        name,
+                        "The verification continues when that is resolved",
+                        mirror -> mirror.verification() == null);
+        MirrorStatus mirror = MirrorText.parse(json);
+        if (mirror.mismatch() != null) {
+            throw CliException.failed(
+                    mirror.mismatch() + "; copy it again with 'ashlar mirror resync " + name + "'");
+        }
+        if (mirror.verified() == null) {
+            throw CliException.failed(
+                    "a failover or resync has ended the verification; run it again on the destination");
+        }
+        connection.print(json, () -> "mirror " + name + " has the same data on both clusters\n");
+    }
+
+    @Command(
+            name = "delete",
+            description = "Delete this cluster's side of a mirror; its volumes are kept.")
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = "The mirror.") String name,
+            @Option(names = "--force", description = "On a destination: let hosts use the copies.")
+                    boolean isForced) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action(
+                        "delete mirror " + name + "; a new one starts with a full copy", false),
+                "DELETE",
+                path(name) + "?force=" + isForced,
+                null,
+                _ -> "mirror " + name + " deleted on this cluster; its volumes stay\n");
+    }
+}

@@ -1,0 +1,134 @@
+package io.ashlar.cli.mirror;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.api.MirrorSchemas.MirrorStatus;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.TimeSpan;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.PrintableText;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Mirrors and peers, for people. */
+final class MirrorText {
+    private MirrorText() {}
+
+    static MirrorStatus parse(JsonNode json) {
+        return Views.of(json, MirrorStatus.class);
+    }
+
+    static String list(JsonNode json) {
+        if (json.isEmpty()) {
+            return "there are no mirrors; see 'ashlar mirror --help'\n";
+        }
+        Table table =
+                new Table("MIRROR", "PEER", "ROLE", "STATE", "LAG", "RPO", "VOLUMES", "TRANSFER");
+        StringBuilder problems = new StringBuilder();
+        for (MirrorStatus mirror : Views.of(json, MirrorStatus[].class)) {
+            table.row(
+                    mirror.name(),
+                    mirror.peer(),
+                    mirror.role(),
+                    mirror.state(),
+                    lag(mirror),
+                    TimeSpan.format(mirror.rpoSeconds()),
+                    mirror.volumes().size(),
+                    Objects.requireNonNullElse(percent(mirror.transfer()), "-"));
+            obstacle(mirror)
+                    .ifPresent(text ->
+                            problems.append(mirror.name()).append(": ").append(text).append('\n'));
+        }
+        return table.render() + problems;
+    }
+
+    static String details(JsonNode json) {
+        MirrorStatus mirror = parse(json);
+        return line("mirror", mirror.name())
+                + line("peer", mirror.peer())
+                + line("role", mirror.role())
+                + line("state", mirror.state())
+                + line("volumes", String.join(", ", mirror.volumes()))
+                + line(
+                        "recovery point",
+                        Objects.requireNonNullElse(mirror.recoveryPoint(), "none yet"))
+                + line("lag", lag(mirror))
+                + line("RPO", TimeSpan.format(mirror.rpoSeconds()))
+                + line(
+                        "rate limit",
+                        mirror.bytesPerSecond() == 0
+                                ? null
+                                : ByteSize.format(mirror.bytesPerSecond()) + "/s")
+                + line("transfer", percent(mirror.transfer()))
+                + line(
+                        "received",
+                        mirror.receivedBytes() == 0
+                                ? null
+                                : ByteSize.format(mirror.receivedBytes()))
+                + line("verification", percent(mirror.verification()))
+                + line("verified", mirror.verified())
+                + line("mismatch", mirror.mismatch())
+                + line("problem", obstacle(mirror).orElse(null));
+    }
+
+    private static String line(String label, @Nullable String value) {
+        return value == null ? "" : String.format(Locale.ROOT, "%-16s%s\n", label, value);
+    }
+
+    /** Why nothing is transferred. */
+    static Optional<String> obstacle(MirrorStatus mirror) {
+        return switch (mirror.state()) {
+            case "split-brain" ->
+                    Optional.of(
+                            "the clusters have diverged; run 'ashlar mirror resync' on the one whose data is to be replaced");
+            case "paused" -> Optional.of("the mirror is paused; run 'ashlar mirror resume'");
+            default -> Optional.ofNullable(mirror.error()).map(PrintableText::escape);
+        };
+    }
+
+    /** The end of a sentence about a forced promotion. */
+    static String asOf(JsonNode json) {
+        MirrorStatus mirror = parse(json);
+        return mirror.recoveryPoint() == null
+                ? ""
+                : ", with the peer's writes up to "
+                        + mirror.recoveryPoint()
+                        + " ("
+                        + lag(mirror)
+                        + " ago)";
+    }
+
+    private static String lag(MirrorStatus mirror) {
+        Long seconds = mirror.lagSeconds();
+        if (seconds == null) {
+            return "-";
+        }
+        return seconds < 180
+                ? seconds + "s"
+                : seconds < 3 * 3600 ? seconds / 60 + "min" : seconds / 3600 + "h";
+    }
+
+    private static @Nullable String percent(MirrorSchemas.@Nullable MirrorProgress progress) {
+        return progress == null
+                ? null
+                : progress.doneBytes() * 100 / Math.max(1, progress.totalBytes()) + "%";
+    }
+
+    static String peers(JsonNode json) {
+        if (json.isEmpty()) {
+            return "there are no peers; start with 'ashlar mirror peer invite'\n";
+        }
+        Table table = new Table("PEER", "CLUSTER", "ADDRESSES", "INVITED UNTIL");
+        for (MirrorSchemas.MirrorPeer peer : Views.of(json, MirrorSchemas.MirrorPeer[].class)) {
+            table.row(
+                    peer.name(),
+                    Objects.toString(peer.cluster(), "not paired"),
+                    String.join(", ", peer.addresses()),
+                    Objects.requireNonNullElse(peer.invitedUntil(), "-"));
+        }
+        return table.render();
+    }
+}

@@ -1,0 +1,127 @@
+package io.ashlar.cli.mirror;
+
+import io.ashlar.api.MirrorSchemas;
+import io.ashlar.cli.client.ApiClient;
+import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.Confirmation;
+import io.ashlar.cli.common.Connection;
+import io.ashlar.cli.common.SecretFile;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
+
+/** {@code ashlar mirror peer}. */
+@Command(name = "peer", description = "Pair this cluster with others.")
+final class PeerCommand {
+    private static final String PATH = "/v1/mirror-peers";
+    private static final String NAME = "Your name for the other cluster.";
+
+    /** Where the peer reaches this cluster. */
+    static final class OwnAddresses {
+        @Option(
+                names = "--own-address",
+                paramLabel = "HOST:PORT",
+                split = ",",
+                description =
+                        "This cluster's API as the peer reaches it; default: that of each node.")
+        @Nullable List<String> all;
+    }
+
+    private static String path(String name) {
+        return PATH + "/" + ApiClient.segment(name);
+    }
+
+    @Command(
+            name = "invite",
+            description = {
+                "Print an invitation for 'ashlar mirror peer add' on the other cluster.",
+                "It is a secret, and valid once, for a day. For an existing peer, it replaces the token and the addresses."
+            })
+    void invite(
+            @Mixin Connection connection,
+            @Mixin OwnAddresses addresses,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "POST",
+                                path(name) + "/invitation",
+                                new MirrorSchemas.InvitePeer(addresses.all));
+        connection.print(
+                json, () -> Views.of(json, MirrorSchemas.PeerInvitation.class).secret() + "\n");
+    }
+
+    @Command(name = "add", description = "Pair with the cluster that has printed an invitation.")
+    void add(
+            @Mixin Connection connection,
+            @Mixin OwnAddresses addresses,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "FILE",
+                            description = "The invitation; - for standard input.")
+                    String file) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change(
+                                "PUT",
+                                path(name),
+                                new MirrorSchemas.AddPeer(SecretFile.text(file), addresses.all));
+        connection.print(
+                json,
+                () ->
+                        "paired with "
+                                + name
+                                + "; run 'ashlar mirror set' on the cluster that has the volumes\n");
+    }
+
+    @Command(name = "list", description = "List the peers.")
+    void list(@Mixin Connection connection) {
+        JsonNode json = connection.client().get(PATH);
+        connection.print(json, () -> MirrorText.peers(json));
+    }
+
+    @Command(
+            name = "set",
+            description = "Replace a peer's addresses, after its nodes have changed.")
+    void set(
+            @Mixin Connection connection,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "HOST:PORT",
+                            description = "Its nodes' API.")
+                    List<String> addresses) {
+        JsonNode json =
+                connection
+                        .client()
+                        .change("PATCH", path(name), new MirrorSchemas.ChangePeer(addresses));
+        connection.print(json, () -> "peer " + name + " changed\n");
+    }
+
+    @Command(name = "remove", description = "Remove a peer, and revoke its token.")
+    void remove(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "NAME", description = NAME) String name,
+            @Option(
+                            names = "--force",
+                            description =
+                                    "Even if mirrors use it; they continue when it is paired again.")
+                    boolean isForced) {
+        confirmation.change(
+                connection,
+                new Confirmation.Action("remove peer " + name, false),
+                "DELETE",
+                path(name) + "?force=" + isForced,
+                null,
+                _ -> "peer " + name + " removed\n");
+    }
+}
