@@ -54,6 +54,24 @@ tests:
               summary: 'ashlar: VOLUME_BACKUP_OVERDUE for policy/b'
               description: "'ashlar health' shows the effect and the remedy."
 
+  - name: a split brain raises a critical alert, and a mirror that catches up nothing
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_control_in_touch{job="ashlar", instance="a"}', values: 1x20}
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="MIRROR_LAGGING", severity="warning", subject="mirror/a", muted="false"}'
+        values: 1x2 stale
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="MIRROR_SPLIT_BRAIN", severity="critical", subject="mirror/b", muted="false"}'
+        values: 1x20
+    alert_rule_test:
+      - {eval_time: 6m, alertname: AshlarHealthWarning}
+      - eval_time: 6m
+        alertname: AshlarHealthCritical
+        exp_alerts:
+          - exp_labels: {job: ashlar, code: MIRROR_SPLIT_BRAIN, severity: critical, subject: mirror/b}
+            exp_annotations:
+              summary: 'ashlar: MIRROR_SPLIT_BRAIN for mirror/b'
+              description: "'ashlar health' shows the effect and the remedy."
+
   - name: an isolated node raises nothing, and a lost majority one alert
     interval: 1m
     input_series:

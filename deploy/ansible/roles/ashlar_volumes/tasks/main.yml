@@ -47,3 +47,10 @@
       loop_control:
         loop_var: policy
         label: "{{ policy.name }}"
+
+    - name: Apply the mirrors
+      ansible.builtin.include_tasks: mirror.yml
+      loop: "{{ ashlar_mirrors }}"
+      loop_control:
+        loop_var: mirror
+        label: "{{ mirror.name }}"

@@ -103,6 +103,7 @@ final class InventoryIT {
                   {"name": "c", "size": "1GiB", "encrypted": "ture"}, {"name": "d", "size": "1GiB", "durability": "fast"}],
                  "ashlar_backup_repositories": [{"name": "s3", "url": "s3://b", "secret": "hunter2"}],
                  "ashlar_backup_policies": [{"name": "p", "repository": "s3", "volumes": ["a"], "every": 24}],
+                 "ashlar_mirrors": [{"name": "m", "volumes": ["a"], "rpo": 60}],
                  "ashlar_initiators": [
                   {"name": "one", "volumes": "db"}, {"name": "two", "chap_secret": "hunter2"},
                   {"name": "three", "chap": "correct-horse-1"}]}
@@ -115,7 +116,11 @@ final class InventoryIT {
                         "one needs its volumes as a list",
                         "two needs a chap_secret",
                         "three has an unknown key")
-                .contains("s3 needs the key key_file", "s3 has an unknown key", "p has every: 24")
+                .contains(
+                        "s3 needs the key key_file",
+                        "s3 has an unknown key",
+                        "p has every: 24",
+                        "m has rpo: 60")
                 .doesNotContain("hunter2", "correct-horse-1");
     }
 
