@@ -59,6 +59,7 @@ final class EveryVerbIT {
                 volumes(verbs);
                 copies(cluster, verbs);
                 backups(cluster, verbs);
+                mirrors(verbs);
                 hosts(cluster, verbs);
                 questionsAndRepeats(cluster, verbs);
                 theCluster(cluster, verbs);
@@ -111,6 +112,28 @@ final class EveryVerbIT {
         // BackupIT and FillingVolumeIT run these, with their servers.
         verbs.note("backup extract");
         verbs.note("volume live-import");
+    }
+
+    private static void mirrors(Verbs verbs) throws Exception {
+        verbs.run("mirror peer invite", "south");
+        assertThat(verbs.run("mirror peer list")).hasSize(1);
+        verbs.run("mirror peer remove", "south");
+        assertThat(verbs.run("mirror status")).isEmpty();
+        // MirrorIT runs these, with a second cluster.
+        List.of(
+                        "peer add",
+                        "peer set",
+                        "set",
+                        "sync",
+                        "pause",
+                        "resume",
+                        "failover",
+                        "promote",
+                        "resync",
+                        "rehearse",
+                        "verify",
+                        "delete")
+                .forEach(verb -> verbs.note("mirror " + verb));
     }
 
     private static void upgrade(Verbs verbs) throws Exception {

@@ -248,7 +248,14 @@ public final class DevCluster implements AutoCloseable {
     }
 
     public NodeApi api(int node) {
-        return new NodeApi(URI.create(apiUrl(node)));
+        URI base = URI.create(apiUrl(node));
+        return isSecure()
+                ? NodeApi.secure(base, directory.resolve("login.json"))
+                : new NodeApi(base);
+    }
+
+    private boolean isSecure() {
+        return startOptions.contains("--secure");
     }
 
     /** For QEMU and libiscsi. */
@@ -477,7 +484,9 @@ public final class DevCluster implements AutoCloseable {
 
     /** Where a node answers {@code ashlar}. */
     public String apiUrl(int node) {
-        return "http://%s:%d".formatted(site.address(node), API_PORT + portOffset);
+        return "%s://%s:%d"
+                .formatted(
+                        isSecure() ? "https" : "http", site.address(node), API_PORT + portOffset);
     }
 
     /** Any verb of {@code ashlar dev}. */

@@ -1,10 +1,16 @@
 package io.ashlar.systemtests.cluster;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +19,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -23,11 +31,42 @@ public final class NodeApi {
     private static final Pattern SAMPLE =
             Pattern.compile("(?m)^([a-zA-Z_:][\\w:]*(?:\\{[^}]*})?) ([-+.\\deENaInf]+)$");
 
-    private final HttpClient http = HttpClient.newBuilder().connectTimeout(TIMEOUT).build();
+    private final HttpClient http;
+    private final String token;
     private final URI base;
 
     public NodeApi(URI base) {
+        this(base, HttpClient.newBuilder(), "");
+    }
+
+    private NodeApi(URI base, HttpClient.Builder client, String token) {
         this.base = base;
+        this.http = client.connectTimeout(TIMEOUT).build();
+        this.token = token;
+    }
+
+    /** With the CA and the token of a login file. */
+    static NodeApi secure(URI base, Path loginFile) {
+        JsonNode login = MAPPER.readTree(loginFile);
+        try {
+            KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
+            anchors.load(null, null);
+            var pem =
+                    new ByteArrayInputStream(
+                            login.path("ca").asString().getBytes(StandardCharsets.US_ASCII));
+            anchors.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+            trust.init(anchors);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return new NodeApi(
+                    base,
+                    HttpClient.newBuilder().sslContext(context),
+                    login.path("token").asString());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException(loginFile + " has no CA", e);
+        }
     }
 
     public JsonNode status() throws IOException, InterruptedException {
@@ -168,7 +207,8 @@ public final class NodeApi {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(base.resolve(path)).timeout(TIMEOUT);
+        HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(path)).timeout(TIMEOUT);
+        return token.isEmpty() ? request : request.header("Authorization", "Bearer " + token);
     }
 
     private String send(HttpRequest request) throws IOException, InterruptedException {

@@ -1,0 +1,2 @@
+/** Mirrors between two secure clusters. */
+package io.ashlar.systemtests.mirror;
