@@ -118,7 +118,12 @@ final class Initiator {
         return JsonMapper.shared().readValue(said, Report.class);
     }
 
-    private Report fio(Lun lun, Load load, int seconds) {
+    /** Runs fio at a fixed rate, with incompressible data. */
+    Report steady(Lun lun, Load load, int perSecond, int seconds) {
+        return fio(lun, load, seconds, "--rate_iops=" + perSecond, "--refill_buffers");
+    }
+
+    private Report fio(Lun lun, Load load, int seconds, String... options) {
         Path socket = socket();
         Process server =
                 place.start(
@@ -135,7 +140,9 @@ final class Initiator {
                 LIMIT_BESIDE,
                 () -> Files.exists(socket),
                 () -> place.said("qemu-nbd"));
-        List<String> target = List.of("--ioengine=nbd", "--uri=nbd+unix:///?socket=" + socket);
+        List<String> target =
+                new ArrayList<>(List.of("--ioengine=nbd", "--uri=nbd+unix:///?socket=" + socket));
+        target.addAll(List.of(options));
         Report report = Fio.run(place, target, load, seconds);
         Workplace.end(server);
         return report;
