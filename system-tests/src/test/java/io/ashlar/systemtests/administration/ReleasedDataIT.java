@@ -3,6 +3,7 @@ package io.ashlar.systemtests.administration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.ImageDigest;
 import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,6 +83,7 @@ final class ReleasedDataIT {
             cluster.start();
             assertRecords(cluster, expected);
             assertContents(cluster, expected.path("sha256"));
+            assertExport(cluster, expected.path("sha256"));
             cluster.killAtOnce(1, 2, 3);
             cluster.start();
             assertContents(cluster, expected.path("sha256"));
@@ -135,13 +137,13 @@ final class ReleasedDataIT {
         return words;
     }
 
-    /** Exports every volume and snapshot, through all nodes at once. */
+    /** Reads every volume and snapshot, through all nodes at once. */
     private static void assertContents(DevCluster cluster, JsonNode digests) throws Exception {
         Map<String, Future<String>> found = new TreeMap<>();
-        try (ExecutorService exports = Executors.newFixedThreadPool(DevCluster.NODES)) {
+        try (ExecutorService readers = Executors.newFixedThreadPool(DevCluster.NODES)) {
             for (String name : digests.propertyNames()) {
                 int node = found.size() % DevCluster.NODES + 1;
-                found.put(name, exports.submit(() -> exportedDigest(cluster, node, name)));
+                found.put(name, readers.submit(() -> ImageDigest.of(cluster.api(node), name)));
             }
         }
         assertThat(found).isNotEmpty();
@@ -152,13 +154,12 @@ final class ReleasedDataIT {
         }
     }
 
-    private static String exportedDigest(DevCluster cluster, int node, String name)
-            throws Exception {
+    /** The CLI starts a JVM for each image, so it exports only one. */
+    private static void assertExport(DevCluster cluster, JsonNode digests) throws Exception {
+        String name = digests.propertyNames().iterator().next();
         Path image = cluster.directory().resolve(name + ".img");
-        cluster.ashlar(node, "volume", "export", "--clear", name, image.toString()).orThrow();
-        String digest = sha256(image);
-        Files.delete(image);
-        return digest;
+        cluster.ashlar(1, "volume", "export", "--clear", name, image.toString()).orThrow();
+        assertThat(sha256(image)).as(name).isEqualTo(digests.path(name).asString());
     }
 
     private static String sha256(Path file) throws Exception {

@@ -202,6 +202,21 @@ public final class NodeApi {
         return MAPPER.readTree(text(path));
     }
 
+    /** The body of a binary response; empty if it has none. */
+    byte[] bytes(String path) throws IOException, InterruptedException {
+        HttpResponse<byte[]> response =
+                http.send(request(path).build(), HttpResponse.BodyHandlers.ofByteArray());
+        if (response.statusCode() / 100 != 2) {
+            throw failure(response, new String(response.body(), StandardCharsets.UTF_8));
+        }
+        return response.body();
+    }
+
+    private static IOException failure(HttpResponse<?> response, String body) {
+        return new IOException(
+                "%s answered %d: %s".formatted(response.uri(), response.statusCode(), body));
+    }
+
     private String text(String path) throws IOException, InterruptedException {
         return send(request(path).build());
     }
@@ -215,9 +230,7 @@ public final class NodeApi {
         HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
         Seen.note(request.method() + " " + request.uri(), response.body());
         if (response.statusCode() / 100 != 2) {
-            throw new IOException(
-                    "%s answered %d: %s"
-                            .formatted(request.uri(), response.statusCode(), response.body()));
+            throw failure(response, response.body());
         }
         return response.body();
     }
