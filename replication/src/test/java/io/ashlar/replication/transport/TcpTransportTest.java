@@ -477,30 +477,4 @@ class TcpTransportTest {
             assertThat(first.data.streams).hasSize(1);
         }
     }
-
-    /** Not asserted: what one stream carries on the machine at hand. */
-    @Test
-    void printsItsThroughput() {
-        try (TestCluster cluster = new TestCluster()) {
-            var first = cluster.start(1, 1);
-            var second = cluster.start(2, 1);
-            second.data.keep = false;
-            first.transport.peers(List.of(node(2)));
-            await(() -> first.send(node(2), 1));
-            byte[] bytes = new byte[4096];
-            int count = 100_000;
-            long start = clock.nanos();
-            for (int i = 0; i < count; i++) {
-                while (i - second.data.count.get() > 2_000) {
-                    Thread.onSpinWait();
-                }
-                assertThat(first.transport.send(Lane.DATA, node(2), new Note(i, bytes))).isTrue();
-            }
-            await(() -> second.data.count.get() == count + 1);
-            double seconds = (clock.nanos() - start) / 1e9;
-            System.out.printf(
-                    "throughput: %.0f messages of 4 KiB per second, epoll %s%n",
-                    count / seconds, EventLoops.EPOLL);
-        }
-    }
 }
