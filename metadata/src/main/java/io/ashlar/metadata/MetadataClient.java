@@ -21,7 +21,7 @@ public interface MetadataClient {
 
     /**
      * Calls the listener with the present state, then with newer ones, in order. States may be
-     * skipped when they come fast.
+     * skipped when they come fast, and a replay of the log yields only its last state.
      *
      * @return ends the watch
      */
@@ -48,8 +48,8 @@ public interface MetadataClient {
     boolean isInTouch();
 
     /**
-     * Whether this node is the Raft leader. For work that one node should do; nothing may depend on
-     * it for safety.
+     * Whether this node is the Raft leader, and its view has all that earlier leaders committed.
+     * For work that one node should do; nothing may depend on it for safety.
      */
     boolean isLeader();
 

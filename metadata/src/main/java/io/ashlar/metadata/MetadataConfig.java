@@ -91,7 +91,7 @@ public record MetadataConfig(
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(2),
                         Duration.ofSeconds(10),
-                        50_000,
+                        5_000,
                         10_000);
     }
 

@@ -23,6 +23,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -120,34 +121,38 @@ public final class MetadataServer implements AutoCloseable {
                         .flatMap(EngineStatus::leader);
     }
 
-    /**
-     * Passes the newest state's Raft addresses to the engine if they may have changed. A changed
-     * address must be in a snapshot: after all nodes restart, the log is replayed only once they
-     * have reached each other.
-     */
+    /** Passes the newest state's Raft addresses to the engine if they may have changed. */
     private void updateAddresses() {
         SortedMap<NodeId, NodeRecord> nodes = watchers.state().nodes();
-        SortedMap<NodeId, NodeRecord> former = knownNodes;
-        if (nodes == former) {
+        if (nodes == knownNodes) {
             return;
         }
         knownNodes = nodes;
         TreeMap<NodeId, String> addresses = new TreeMap<>();
-        boolean hasMoved = false;
-        for (NodeRecord node : nodes.values()) {
-            String address = node.addresses().raft();
-            addresses.put(node.id(), address);
-            NodeRecord before = former == null ? null : former.get(node.id());
-            hasMoved |= before != null && !before.addresses().raft().equals(address);
-        }
+        nodes.forEach((id, node) -> addresses.put(id, node.addresses().raft()));
         engine.onRegistered(addresses);
-        if (hasMoved) {
-            engine.snapshotNow()
-                    .exceptionally(error -> {
-                        LOG.info("addresses are not in a snapshot yet: {}", error.toString());
-                        return -1L;
-                    });
+    }
+
+    private static boolean hasMovedNode(ControlState before, ControlState after) {
+        for (NodeRecord node : after.nodes().values()) {
+            NodeRecord former = before.nodes().get(node.id());
+            if (former != null && !former.addresses().raft().equals(node.addresses().raft())) {
+                return true;
+            }
         }
+        return false;
+    }
+
+    /**
+     * A changed address must be in a snapshot: after all nodes restart, the log is replayed only
+     * once they have reached each other.
+     */
+    private void snapshotAddresses() {
+        engine.snapshotNow()
+                .exceptionally(error -> {
+                    LOG.info("addresses are not in a snapshot yet: {}", error.toString());
+                    return -1L;
+                });
     }
 
     /** This node's access to the control state; the same object each time. */
@@ -215,6 +220,12 @@ public final class MetadataServer implements AutoCloseable {
      * states.
      */
     private final class Machine implements ReplicatedStateMachine {
+        /** Held back, because a caller that gets an outcome expects it in the view. */
+        private List<ControlReplica.Done> unpublished = new ArrayList<>();
+
+        private boolean hasLoaded;
+        private boolean hasMoved;
+
         @Override
         public void check(ByteBuffer entry) {
             EntryCodec.read(Unpooled.wrappedBuffer(entry));
@@ -222,12 +233,29 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public void apply(long index, ByteBuffer entry) {
-            List<ControlReplica.Done> done = replica.apply(index, Unpooled.wrappedBuffer(entry));
+            ControlState before = replica.state();
+            unpublished.addAll(replica.apply(index, Unpooled.wrappedBuffer(entry)));
+            hasMoved |= hasMovedNode(before, replica.state());
+        }
+
+        @Override
+        public void publish() {
             watchers.publish(replica.state());
+            List<ControlReplica.Done> done = unpublished;
+            unpublished = new ArrayList<>();
             Submissions mine = listening;
-            if (mine != null) {
-                mine.onApplied(done);
-                updateAddresses();
+            if (mine == null) {
+                return;
+            }
+            mine.onApplied(done);
+            if (hasLoaded) {
+                hasLoaded = false;
+                mine.onLoaded(replica::outcomeOf);
+            }
+            updateAddresses();
+            if (hasMoved) {
+                hasMoved = false;
+                snapshotAddresses();
             }
         }
 
@@ -246,12 +274,7 @@ public final class MetadataServer implements AutoCloseable {
         @Override
         public void load(byte[] snapshot) {
             replica.load(snapshot);
-            watchers.publish(replica.state());
-            Submissions mine = listening;
-            if (mine != null) {
-                mine.onLoaded(replica::outcomeOf);
-                updateAddresses();
-            }
+            hasLoaded = listening != null;
         }
     }
 
@@ -288,7 +311,7 @@ public final class MetadataServer implements AutoCloseable {
 
         @Override
         public boolean isLeader() {
-            return engine.status().role() == EngineStatus.Role.LEADER;
+            return engine.isCaughtUpLeader();
         }
 
         @Override

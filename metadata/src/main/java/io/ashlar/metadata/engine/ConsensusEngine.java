@@ -59,6 +59,9 @@ public interface ConsensusEngine extends AutoCloseable {
 
     EngineStatus status();
 
+    /** Whether this node is the leader, and has published all entries of earlier terms. */
+    boolean isCaughtUpLeader();
+
     /** Whether this node has committed nothing for seconds, although the cluster is ahead of it. */
     boolean isStale();
 

@@ -74,6 +74,6 @@ public record EngineConfig(
     public record Timing(
             Duration electionMin, Duration electionMax, long snapshotEntries, long keepEntries) {
         public static final Timing DEFAULT =
-                new Timing(Duration.ofSeconds(1), Duration.ofSeconds(2), 50_000, 10_000);
+                new Timing(Duration.ofSeconds(1), Duration.ofSeconds(2), 5_000, 10_000);
     }
 }

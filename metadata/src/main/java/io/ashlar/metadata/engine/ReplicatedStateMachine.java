@@ -19,6 +19,12 @@ public interface ReplicatedStateMachine {
      */
     void apply(long index, ByteBuffer entry);
 
+    /**
+     * Makes what was applied or loaded visible to the rest of the node. Called once for all entries
+     * that were found committed together, such as the whole log after a restart.
+     */
+    default void publish() {}
+
     /** Serializes the whole state. */
     byte[] save();
 

@@ -311,6 +311,11 @@ public final class RatisEngine implements ConsensusEngine {
     }
 
     @Override
+    public boolean isCaughtUpLeader() {
+        return run.isCaughtUpLeader();
+    }
+
+    @Override
     public boolean isStale() {
         return staleLog.isStale();
     }

@@ -119,6 +119,7 @@ final class RatisRun implements AutoCloseable {
         try {
             RaftServer.Division division =
                     server.getDivision(RaftGroupId.valueOf(config.clusterId()));
+            adapter.useCommitIndex(() -> division.getRaftLog().getLastCommittedIndex());
             beforeStart.run();
             server.start();
             LeaderClient leaders =
@@ -197,6 +198,12 @@ final class RatisRun implements AutoCloseable {
     /** Log index up to which the state machine has applied; meaningful after {@link #close}. */
     long applied() {
         return machine.applied();
+    }
+
+    boolean isCaughtUpLeader() {
+        return division.getInfo().isAlive()
+                && division.getInfo().isLeader()
+                && machine.publishedTerm() == division.getInfo().getCurrentTerm();
     }
 
     boolean isClosed() {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -42,6 +43,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private final ReplicatedStateMachine machine;
     private final Function<NodeId, Optional<String>> addresses;
     private final Runnable committed;
+    private final ApplyBatches batches;
+    private volatile LongSupplier commitIndex = () -> RaftLog.INVALID_LOG_INDEX;
     private final Consumer<String> failed;
     private final Consumer<String> closed;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -88,6 +91,25 @@ final class RatisStateMachine extends BaseStateMachine {
         this.failed = failed;
         this.closed = closed;
         this.disk = disk;
+        this.batches = new ApplyBatches(this::publish);
+    }
+
+    /** Call before the server starts; the log does not exist when this object is created. */
+    void useCommitIndex(LongSupplier index) {
+        commitIndex = index;
+    }
+
+    long publishedTerm() {
+        return batches.publishedTerm();
+    }
+
+    private void publish() {
+        try {
+            machine.publish();
+        } catch (RuntimeException | Error e) {
+            failed.accept("the state after log entry " + applied + ": " + e.getMessage());
+            throw e;
+        }
     }
 
     long applied() {
@@ -158,6 +180,7 @@ final class RatisStateMachine extends BaseStateMachine {
             }
             applied = newest.getIndex();
         }
+        batches.end(newest.getTerm());
         setLastAppliedTermIndex(newest.getTermIndex());
     }
 
@@ -198,6 +221,7 @@ final class RatisStateMachine extends BaseStateMachine {
             }
             applied = entry.getIndex();
         }
+        batches.onApplied(entry.getTerm(), entry.getIndex(), commitIndex.getAsLong());
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
@@ -206,14 +230,18 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         committed.run();
+        batches.onApplied(term, index, commitIndex.getAsLong());
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /** A read barrier, which needs no content, or one of {@link PeerQueries}. */
+    /**
+     * A read barrier, which needs no content, or one of {@link PeerQueries}. Ratis waits only until
+     * the read index is applied, which may be in the middle of a batch.
+     */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(
-                PeerQueries.answer(request, addresses, machine::view));
+        return batches.published()
+                .thenApply(_ -> PeerQueries.answer(request, addresses, machine::view));
     }
 
     /**

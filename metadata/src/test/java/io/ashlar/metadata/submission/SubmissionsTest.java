@@ -223,6 +223,11 @@ class SubmissionsTest {
         }
 
         @Override
+        public boolean isCaughtUpLeader() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public EngineStatus status() {
             throw new UnsupportedOperationException();
         }
