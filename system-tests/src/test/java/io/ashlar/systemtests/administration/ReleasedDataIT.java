@@ -41,8 +41,23 @@ final class ReleasedDataIT {
     private static final List<String> FIELDS =
             List.of("bytes", "logicalBlockBytes", "pool", "durability", "labels", "identity");
 
+    /** What a test does with a cluster whose records and contents have been verified. */
+    private interface Scenario {
+        void run(DevCluster cluster, JsonNode digests) throws Exception;
+    }
+
     @Test
     void whatReleasedVersionsStoredIsThere() throws Exception {
+        checkEachRelease(ReleasedDataIT::assertExport);
+    }
+
+    @Test
+    @Tag("volumes")
+    void releasedDataSurvivesACrashAndASplit() throws Exception {
+        checkEachRelease(ReleasedDataIT::crashAndSplit);
+    }
+
+    private static void checkEachRelease(Scenario scenario) throws Exception {
         Assumptions.assumeTrue(Files.isDirectory(RELEASED), "there is no " + RELEASED);
         List<Path> versions;
         try (Stream<Path> all = Files.list(RELEASED)) {
@@ -53,11 +68,11 @@ final class ReleasedDataIT {
         }
         assertThat(versions).isNotEmpty();
         for (Path version : versions) {
-            check(version);
+            check(version, scenario);
         }
     }
 
-    private static void check(Path version) throws Exception {
+    private static void check(Path version, Scenario scenario) throws Exception {
         System.out.println("data of " + version.getFileName());
         JsonNode expected =
                 JsonMapper.builder().build().readTree(version.resolve("contents.json").toFile());
@@ -83,18 +98,21 @@ final class ReleasedDataIT {
             cluster.start();
             assertRecords(cluster, expected);
             assertContents(cluster, expected.path("sha256"));
-            assertExport(cluster, expected.path("sha256"));
-            cluster.killAtOnce(1, 2, 3);
-            cluster.start();
-            assertContents(cluster, expected.path("sha256"));
-            splitPools(cluster);
-            assertContents(cluster, expected.path("sha256"));
+            scenario.run(cluster, expected.path("sha256"));
         } catch (Exception | AssertionError failure) {
             System.out.println(cluster.logTails());
             throw failure;
         } finally {
             cluster.destroy();
         }
+    }
+
+    private static void crashAndSplit(DevCluster cluster, JsonNode digests) throws Exception {
+        cluster.killAtOnce(1, 2, 3);
+        cluster.start();
+        assertContents(cluster, digests);
+        splitPools(cluster);
+        assertContents(cluster, digests);
     }
 
     private static void splitPools(DevCluster cluster) throws Exception {
