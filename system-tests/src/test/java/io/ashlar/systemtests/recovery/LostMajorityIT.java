@@ -3,10 +3,12 @@ package io.ashlar.systemtests.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The short recovery test of every run: one survivor serves all data again, as documented. */
+/** The short recovery test: one survivor serves all data again, as documented. */
+@Tag("recovery")
 final class LostMajorityIT {
     @Test
     void oneSurvivorServesItsVolumeAndAFormerVoterIsRefused(@TempDir Path root) throws Exception {
