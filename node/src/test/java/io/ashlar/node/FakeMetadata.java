@@ -6,6 +6,10 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.wire.BackupCodec;
+import io.ashlar.metadata.wire.SnapshotCodec;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +93,7 @@ public final class FakeMetadata implements MetadataClient {
         if (inTouch && !(losesConclusions && command instanceof Command.ConcludeRequest)) {
             var result = ControlStateMachine.apply(state, state.index() + 1, command);
             state = result.state();
+            checkSnapshot(command);
             outcome = result.outcome();
         } else {
             outcome = new Outcome.Unknown("no leader answered");
@@ -133,5 +138,19 @@ public final class FakeMetadata implements MetadataClient {
     @Override
     public List<NodeId> voters() {
         return List.of();
+    }
+
+    /**
+     * A node cannot restart from a state that does not decode. Long histories are checked at their
+     * start.
+     */
+    private void checkSnapshot(Command command) {
+        if (state.index() < 200 && state.placementGroups().size() <= 1024) {
+            ByteBuf bytes = Unpooled.buffer();
+            BackupCodec.writeState(bytes, state);
+            if (!SnapshotCodec.read(bytes).state().equals(state)) {
+                throw new AssertionError("a snapshot loses a part of the state after " + command);
+            }
+        }
     }
 }

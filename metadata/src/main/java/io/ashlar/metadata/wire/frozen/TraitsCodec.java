@@ -140,7 +140,7 @@ final class TraitsCodec {
     }
 
     private static boolean isPlain(VolumeTraits traits) {
-        return traits.with(Durability.SYNC).equals(VolumeTraits.NONE);
+        return traits.labels().isEmpty() && traits.trashed().isEmpty();
     }
 
     static void write(ByteBuf out, Collection<VolumeRecord> volumes) {
