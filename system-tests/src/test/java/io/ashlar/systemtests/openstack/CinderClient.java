@@ -2,6 +2,7 @@ package io.ashlar.systemtests.openstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static io.ashlar.systemtests.openstack.Cloud.REPEATING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.openstack.CinderClient.Item;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
 package io.ashlar.systemtests.openstack;
 
+import io.ashlar.systemtests.cluster.JsonApi;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.ashlar.systemtests.openstack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.SecureCluster;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.kernel.GuestWithFiles;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.ashlar.systemtests.openstack;
+package io.ashlar.systemtests.cluster;
 
 import java.io.IOException;
 import java.net.URI;
@@ -11,29 +11,29 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A client of Cinder's or Ashlar's API. An error status is thrown as an {@link IOException}.
+ * A client of an HTTP API with JSON. An error status is thrown as an {@link IOException}.
  *
  * @param headers names and values in turn
  */
-record JsonApi(HttpClient http, String base, List<String> headers) {
+public record JsonApi(HttpClient http, String base, List<String> headers) {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    JsonNode get(String path) throws IOException, InterruptedException {
+    public JsonNode get(String path) throws IOException, InterruptedException {
         return send("GET", path, null);
     }
 
-    JsonNode post(String path, Object body) throws IOException, InterruptedException {
+    public JsonNode post(String path, Object body) throws IOException, InterruptedException {
         return send("POST", path, body);
     }
 
-    void delete(String path) throws IOException, InterruptedException {
+    public void delete(String path) throws IOException, InterruptedException {
         send("DELETE", path, null);
     }
 
     /**
      * @param body anything that Jackson can serialize, or null for none
      */
-    JsonNode send(String method, String path, Object body)
+    public JsonNode send(String method, String path, Object body)
             throws IOException, InterruptedException {
         String json = body == null ? "" : JsonMapper.shared().writeValueAsString(body);
         HttpRequest request =

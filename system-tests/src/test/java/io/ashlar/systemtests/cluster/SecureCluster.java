@@ -1,7 +1,5 @@
-package io.ashlar.systemtests.openstack;
+package io.ashlar.systemtests.cluster;
 
-import io.ashlar.systemtests.cluster.DevCluster;
-import io.ashlar.systemtests.cluster.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -19,20 +17,20 @@ import javax.net.ssl.TrustManagerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A development cluster with TLS and tokens. */
-final class SecureCluster implements AutoCloseable {
+public final class SecureCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Path home;
     private final DevCluster.Site site;
     private final DevCluster nodes;
 
-    SecureCluster(Path home, Path directory, DevCluster.Site site) {
+    public SecureCluster(Path home, Path directory, DevCluster.Site site) {
         this.home = home;
         this.site = site;
         this.nodes = new DevCluster(home, directory, site, 0, List.of(), Map.of());
     }
 
-    void start() throws IOException, InterruptedException {
+    public void start() throws IOException, InterruptedException {
         nodes.dev(
                 "--detach",
                 "--secure",
@@ -42,20 +40,20 @@ final class SecureCluster implements AutoCloseable {
                 "--event-loops=" + DevCluster.EVENT_LOOPS);
     }
 
-    String address(int node) {
+    public String address(int node) {
         return site.address(node);
     }
 
-    Path caFile() {
+    public Path caFile() {
         return nodes.directory().resolve("node1/tls/ca.crt");
     }
 
-    void kill(int node) throws IOException, InterruptedException {
+    public void kill(int node) throws IOException, InterruptedException {
         nodes.killNode(node);
     }
 
     /** Runs an {@code ashlar} command line without quoting as an admin; returns its output. */
-    String run(String commandLine) throws IOException, InterruptedException {
+    public String run(String commandLine) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(commandLine.split(" +")));
         command.set(0, home.resolve("bin/ashlar").toString());
         Map<String, String> environment =
@@ -63,7 +61,7 @@ final class SecureCluster implements AutoCloseable {
         return Program.run(TIMEOUT, environment, command).orThrow().output().strip();
     }
 
-    String adminToken() {
+    public String adminToken() {
         return JsonMapper.shared().readTree(login()).path("token").asString();
     }
 
@@ -71,7 +69,7 @@ final class SecureCluster implements AutoCloseable {
         return nodes.directory().resolve("login.json");
     }
 
-    JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
+    public JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
         KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
         trusted.load(null, null);
         try (InputStream ca = Files.newInputStream(caFile())) {
