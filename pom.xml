@@ -32,6 +32,7 @@
     <module>console</module>
     <module>node</module>
     <module>cli</module>
+    <module>integrations/csi</module>
     <module>benchmarks</module>
     <module>system-tests</module>
     <module>chaos-tests</module>
@@ -48,6 +49,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <awssdk.version>2.59.7</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <grpc.version>1.85.1</grpc.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <helidon.version>4.5.0</helidon.version>
@@ -114,6 +116,7 @@
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-csi</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-simulation</artifactId><version>${project.version}</version></dependency>
 
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version></dependency>
@@ -129,6 +132,7 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-javalite</artifactId><version>${protobuf.version}</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons-compress.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${awssdk.version}</version></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>

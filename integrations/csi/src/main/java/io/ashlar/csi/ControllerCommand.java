@@ -1,0 +1,56 @@
+package io.ashlar.csi;
+
+import io.ashlar.csi.cluster.ApiClient;
+import io.ashlar.csi.cluster.Cluster;
+import io.ashlar.csi.cluster.Credentials;
+import io.ashlar.csi.controller.ControllerService;
+import io.ashlar.csi.rpc.UnixSockets;
+import java.io.IOException;
+import java.net.URI;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(name = "controller", description = "Serve the controller service.")
+@SuppressWarnings("NullAway.Init") // picocli sets the required options.
+final class ControllerCommand implements Callable<Integer> {
+    @Option(
+            names = "--endpoint",
+            required = true,
+            paramLabel = "unix://PATH",
+            description = "The socket for the sidecars.")
+    private UnixDomainSocketAddress endpoint;
+
+    @Option(
+            names = "--api",
+            required = true,
+            split = ",",
+            paramLabel = "HOST[:PORT]",
+            description = "The API addresses of the cluster's nodes.")
+    private List<URI> nodes;
+
+    @Option(
+            names = "--ca-file",
+            required = true,
+            paramLabel = "FILE",
+            description = "The cluster's CA certificate.")
+    private Path caFile;
+
+    @Option(
+            names = "--token-file",
+            required = true,
+            paramLabel = "FILE",
+            description = "An operator token of a project.")
+    private Path tokenFile;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        var cluster = new Cluster(new ApiClient(nodes, new Credentials(caFile, tokenFile)));
+        UnixSockets.serve(endpoint.getPath(), new IdentityService(), new ControllerService(cluster))
+                .awaitTermination();
+        return 0;
+    }
+}

@@ -1,0 +1,147 @@
+package io.ashlar.csi.initiator;
+
+import io.ashlar.csi.model.Portal;
+import io.ashlar.csi.model.Protocol;
+import io.ashlar.csi.model.Target;
+import io.ashlar.csi.rpc.CsiException;
+import io.ashlar.csi.rpc.KeyLocks;
+import io.grpc.Status.Code;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a session with every portal of a target. All volumes share the sessions, so they stay when
+ * a volume is detached. Thread-safe.
+ */
+public final class Initiators {
+    private static final Logger LOG = LoggerFactory.getLogger(Initiators.class);
+
+    private final Function<Protocol, Fabric> fabrics;
+    private final PortalFilter filter;
+    private final KeyLocks locks = new KeyLocks(Duration.ofMinutes(1));
+    private final Set<Target> prepared = ConcurrentHashMap.newKeySet();
+
+    /** Replaces the portals of publish contexts, which date from when their volumes were mapped. */
+    private final Map<Target, List<Portal>> discovered = new ConcurrentHashMap<>();
+
+    public Initiators(PortalFilter filter) {
+        this(filter, protocol -> protocol == Protocol.ISCSI ? new IscsiFabric() : new NvmeFabric());
+    }
+
+    Initiators(PortalFilter filter, Function<Protocol, Fabric> fabrics) {
+        this.filter = filter;
+        this.fabrics = fabrics;
+    }
+
+    public static Disk disk(Protocol protocol, UUID volume) {
+        return protocol == Protocol.ISCSI ? new IscsiDisk(volume) : new NvmeDisk(volume);
+    }
+
+    public boolean isConnected(Target target) {
+        return fabric(target).sessions(target).stream().anyMatch(Session::isUp);
+    }
+
+    /**
+     * Returns when a session is up. If one is already, it leaves missing ones to {@link #repair}.
+     */
+    public void connect(Target target, List<Portal> portals) throws IOException {
+        if (prepared.contains(target) && isConnected(target)) {
+            return;
+        }
+        List<Portal> allowed = filter.allowed(portals);
+        List<String> failures =
+                locks.with(
+                        target.name(),
+                        () -> {
+                            prepare(target);
+                            return isConnected(target)
+                                    ? List.of()
+                                    : connectMissing(target, allowed);
+                        });
+        if (!isConnected(target)) {
+            throw new CsiException(
+                    Code.UNAVAILABLE,
+                    "this node has no %s session with any of %s; check the network, 'ashlar status' and --portal-networks%s",
+                    target.protocol(),
+                    portals,
+                    failures.isEmpty() ? "" : ": " + failures.getFirst());
+        }
+    }
+
+    /**
+     * Connects to the portals that have no session, such as those of a node that was down at first.
+     */
+    public void repair(Target target, Collection<Portal> published) throws IOException {
+        List<Portal> known = discovered.get(target);
+        List<Portal> portals = known != null ? known : filter.allowed(published);
+        locks.with(
+                target.name(),
+                () -> {
+                    prepare(target);
+                    return connectMissing(target, portals);
+                });
+    }
+
+    /** Learns of added nodes, and ends the reconnection attempts to removed ones. */
+    public void discover(Target target) throws IOException {
+        Fabric fabric = fabric(target);
+        List<Session> sessions = new ArrayList<>(fabric.sessions(target));
+        // No single node's outdated view or failure may persist.
+        Collections.shuffle(sessions);
+        Optional<Session> asked = sessions.stream().filter(Session::isUp).findFirst();
+        List<Portal> portals =
+                asked.isEmpty()
+                        ? List.of()
+                        : filter.allowed(fabric.discover(target, asked.get().portal()));
+        if (portals.isEmpty()) {
+            return;
+        }
+        discovered.put(target, portals);
+        for (Session session : fabric.sessions(target)) {
+            if (!session.isUp() && !portals.contains(session.portal())) {
+                LOG.info("disconnecting from {}, which is no longer a portal", session.portal());
+                fabric.disconnect(session);
+            }
+        }
+    }
+
+    private void prepare(Target target) throws IOException {
+        if (!prepared.contains(target)) {
+            fabric(target).prepare(target);
+            prepared.add(target);
+        }
+    }
+
+    /** Returns the failures. */
+    private List<String> connectMissing(Target target, List<Portal> portals) {
+        List<Portal> missing = new ArrayList<>(portals);
+        fabric(target).sessions(target).forEach(session -> missing.remove(session.portal()));
+        List<String> failures = new ArrayList<>();
+        for (Portal portal : PortalFilter.reachable(missing)) {
+            try {
+                fabric(target).connect(target, portal);
+                LOG.info("connected to {} as {}", portal, target.initiator());
+            } catch (IOException | CsiException e) {
+                failures.add("cannot connect to " + portal + ": " + CsiException.describe(e));
+                LOG.warn("{}", failures.getLast());
+            }
+        }
+        return failures;
+    }
+
+    private Fabric fabric(Target target) {
+        return fabrics.apply(target.protocol());
+    }
+}

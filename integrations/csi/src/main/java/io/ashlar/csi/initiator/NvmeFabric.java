@@ -1,0 +1,121 @@
+package io.ashlar.csi.initiator;
+
+import io.ashlar.csi.linux.Programs;
+import io.ashlar.csi.linux.Sysfs;
+import io.ashlar.csi.model.Ids;
+import io.ashlar.csi.model.Portal;
+import io.ashlar.csi.model.Target;
+import io.ashlar.csi.rpc.CsiException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** NVMe/TCP controllers. It needs only the host's kernel, and ignores {@code /etc/nvme}. */
+final class NvmeFabric implements Fabric {
+    private static final Path FABRICS = Path.of("/dev/nvme-fabrics");
+    private static final Pattern ADDRESS = Pattern.compile("traddr=([^,]+),trsvcid=(\\d+).*");
+    private static final Pattern LOG_ENTRY =
+            Pattern.compile(
+                    "trtype: +(\\S+).*?trsvcid: +(\\S+)\\s+subnqn: +(\\S+)\\s+traddr: +(\\S+)",
+                    Pattern.DOTALL);
+
+    /** A controller reconnects forever, so I/O waits through an outage instead of failing. */
+    private static final String OPTIONS =
+            "transport=tcp,traddr=%s,trsvcid=%s,nqn=%s,hostnqn=%s,hostid=%s,"
+                    + "keep_alive_tmo=5,reconnect_delay=2,ctrl_loss_tmo=-1";
+
+    @Override
+    public void prepare(Target target) throws IOException {
+        if (!Files.exists(Path.of("/sys/module/nvme_tcp"))) {
+            Programs.Result loaded = Programs.onHost("modprobe", "nvme-tcp");
+            if (!loaded.isSuccess()) {
+                throw CsiException.failedPrecondition(
+                        "cannot load the kernel module nvme-tcp (%s); install it on this node (on Ubuntu: linux-modules-extra)",
+                        loaded.output());
+            }
+        }
+        if (!Sysfs.read(Path.of("/sys/module/nvme_core/parameters/multipath")).equals("Y")) {
+            throw CsiException.failedPrecondition(
+                    "native NVMe multipathing is off; boot this node with nvme_core.multipath=Y, or use a storage class with protocol: iscsi");
+        }
+    }
+
+    @Override
+    public List<Session> sessions(Target target) {
+        List<Session> sessions = new ArrayList<>();
+        for (Path controller : controllers(target.name())) {
+            Matcher address = ADDRESS.matcher(Sysfs.read(controller.resolve("address")));
+            if (address.matches()
+                    && Sysfs.read(controller.resolve("hostnqn")).equals(target.initiator())) {
+                Portal.parse(address.group(1) + ":" + address.group(2))
+                        .ifPresent(portal ->
+                                sessions.add(new Session(controller, portal, isLive(controller))));
+            }
+        }
+        return sessions;
+    }
+
+    /** Makes the kernel read the namespaces again, in case it has missed a notification. */
+    static void rescan(String subsystem) {
+        controllers(subsystem).stream()
+                .filter(NvmeFabric::isLive)
+                .forEach(controller -> Sysfs.trigger(controller.resolve("rescan_controller"), "1"));
+    }
+
+    private static List<Path> controllers(String subsystem) {
+        return Sysfs.list(Path.of("/sys/class/nvme"), "nvme\\d+").stream()
+                .filter(controller -> Sysfs.read(controller.resolve("subsysnqn")).equals(subsystem))
+                .toList();
+    }
+
+    private static boolean isLive(Path controller) {
+        return Sysfs.read(controller.resolve("state")).equals("live");
+    }
+
+    @Override
+    public void connect(Target target, Portal portal) throws IOException {
+        String options =
+                OPTIONS.formatted(
+                        portal.host(),
+                        portal.port(),
+                        target.name(),
+                        target.initiator(),
+                        hostId(target));
+        Files.writeString(FABRICS, options, StandardOpenOption.WRITE);
+    }
+
+    private static UUID hostId(Target target) {
+        return Ids.hash(target.initiator());
+    }
+
+    @Override
+    public void disconnect(Session session) {
+        Sysfs.trigger(session.directory().resolve("delete_controller"), "1");
+    }
+
+    @Override
+    public List<Portal> discover(Target target, Portal portal) throws IOException {
+        String log =
+                Programs.run(
+                        "nvme",
+                        "discover",
+                        "--transport=tcp",
+                        "--traddr=" + portal.host(),
+                        "--trsvcid=" + portal.port(),
+                        "--hostnqn=" + target.initiator(),
+                        "--hostid=" + hostId(target));
+        return LOG_ENTRY
+                .matcher(log)
+                .results()
+                .filter(entry ->
+                        entry.group(1).equals("tcp") && entry.group(3).equals(target.name()))
+                .flatMap(entry -> Portal.parse(entry.group(4) + ":" + entry.group(2)).stream())
+                .toList();
+    }
+}

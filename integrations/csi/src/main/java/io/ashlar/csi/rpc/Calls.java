@@ -1,0 +1,73 @@
+package io.ashlar.csi.rpc;
+
+import io.ashlar.common.PrintableText;
+import io.grpc.Context;
+import io.grpc.Status.Code;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the handler of a unary call, and sends its result or failure. */
+public final class Calls {
+    private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
+
+    /** The status travels in a header, and clients limit their size. */
+    private static final int MESSAGE_CHARACTERS_MAX = 2000;
+
+    /** Work that may block. */
+    public interface Handler<T> {
+        T run() throws IOException;
+    }
+
+    private Calls() {}
+
+    /** For calls that change something, whose success is logged too. */
+    public static <T> void change(String call, StreamObserver<T> observer, Handler<T> handler) {
+        query(
+                call,
+                observer,
+                () -> {
+                    T response = handler.run();
+                    LOG.info("{}: OK", PrintableText.escape(call));
+                    return response;
+                });
+    }
+
+    /**
+     * @param call the method and its subject, for the log
+     */
+    public static <T> void query(String call, StreamObserver<T> observer, Handler<T> handler) {
+        try {
+            reply(observer, handler.run());
+        } catch (CsiException e) {
+            fail(call, observer, e.code(), e);
+        } catch (IOException e) {
+            fail(call, observer, Code.INTERNAL, e);
+        } catch (RuntimeException e) {
+            LOG.error("unexpected failure", e);
+            fail(call, observer, Code.INTERNAL, e);
+        }
+    }
+
+    public static <T> void reply(StreamObserver<T> observer, T response) {
+        observer.onNext(response);
+        observer.onCompleted();
+    }
+
+    private static void fail(String call, StreamObserver<?> observer, Code code, Exception error) {
+        String message = CsiException.describe(error);
+        LOG.warn("{}: {}: {}", PrintableText.escape(call), code, message);
+        String shortened = message.substring(0, Math.min(message.length(), MESSAGE_CHARACTERS_MAX));
+        observer.onError(code.toStatus().withDescription(shortened).asRuntimeException());
+    }
+
+    /**
+     * Ends the current call if its caller has given up, and may have asked for the opposite since.
+     */
+    public static void checkNotCancelled() {
+        if (Context.current().isCancelled()) {
+            throw new CsiException(Code.CANCELLED, "the caller has cancelled the call");
+        }
+    }
+}
