@@ -22,6 +22,8 @@
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>${selenium.version}</version><scope>test</scope>
     </dependency>
+    <!-- The gRPC stubs, with which tests call the CSI driver. -->
+    <dependency><groupId>io.ashlar</groupId><artifactId>ashlar-csi</artifactId><scope>test</scope></dependency>
     <!-- SoftRoceIT runs a unit test in a guest. -->
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

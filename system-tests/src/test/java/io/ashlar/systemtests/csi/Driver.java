@@ -1,0 +1,134 @@
+package io.ashlar.systemtests.csi;
+
+import io.ashlar.csi.rpc.UnixSockets;
+import io.ashlar.csi.v1.Volume;
+import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.JsonApi;
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.SecureCluster;
+import io.grpc.ManagedChannel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+
+/** A secure cluster with a project, and the driver's controller service as a process. */
+final class Driver implements AutoCloseable {
+    static final Path HOME =
+            Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
+    static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+    static final Path JARS = HOME.resolve("integrations/csi/target/dist/lib");
+    static final String MAIN = "io.ashlar.csi.Main";
+    static final String PROJECT = "k8s";
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private final Path directory;
+    private final SecureCluster cluster;
+    private final List<AutoCloseable> started = new ArrayList<>();
+    private JsonApi admin;
+
+    Driver(String name, DevCluster.Site site) {
+        directory = Path.of(System.getProperty("ashlar.target"), name).toAbsolutePath();
+        cluster = new SecureCluster(HOME, directory.resolve("cluster"), site);
+    }
+
+    /**
+     * A command line for a JVM that starts quickly. An AOT cache holds no machine code, since a
+     * guest has another CPU.
+     */
+    static List<String> java(String... arguments) {
+        List<String> command =
+                new ArrayList<>(
+                        List.of(
+                                JAVA_HOME + "/bin/java",
+                                "-Xmx128m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:-UsePerfData",
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-AOTAdapterCaching",
+                                "--sun-misc-unsafe-memory-access=allow"));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    Sidecars start() throws Exception {
+        cluster.close();
+        Program.run(TIMEOUT, "rm", "-rf", directory.toString()).orThrow();
+        Files.createDirectories(directory);
+        cluster.start();
+        admin = cluster.api(DevCluster.NODES, cluster.adminToken());
+        admin.post("/projects", Map.of("name", PROJECT, "quotas", Map.of("bytes", 1L << 40)));
+        Files.writeString(directory.resolve("token"), createToken("operator") + "\n");
+        Files.copy(cluster.caFile(), directory.resolve("ca.crt"));
+        return startController("controller");
+    }
+
+    String createToken(String role) throws IOException, InterruptedException {
+        return admin.post("/tokens", Map.of("name", role, "role", role, "project", PROJECT))
+                .path("secret")
+                .asString();
+    }
+
+    Sidecars startController(String name) throws IOException {
+        // A socket's path has at most 107 bytes, which the build directory may exceed.
+        Path sockets = Files.createTempDirectory("csi");
+        Path socket = sockets.resolve("csi.sock");
+        String nodes = Stream.of(1, 2, 3).map(cluster::address).collect(Collectors.joining(","));
+        List<String> command =
+                java(
+                        "-cp",
+                        JARS + "/*",
+                        MAIN,
+                        "controller",
+                        "--endpoint=unix://" + socket,
+                        "--api=" + nodes,
+                        "--ca-file=" + directory.resolve("ca.crt"),
+                        "--token-file=" + directory.resolve("token"));
+        Process process =
+                Program.start(
+                        Map.of(),
+                        command,
+                        directory.resolve(name + ".out"),
+                        directory.resolve(name + ".log"));
+        ManagedChannel channel = UnixSockets.connect(socket);
+        started.add(() -> {
+            channel.shutdownNow();
+            Program.end(process);
+            Files.deleteIfExists(socket);
+            Files.delete(sockets);
+        });
+        return new Sidecars(channel);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    SecureCluster cluster() {
+        return cluster;
+    }
+
+    JsonApi admin() {
+        return admin;
+    }
+
+    JsonNode show(Volume volume) throws IOException, InterruptedException {
+        return admin.get("/volumes/id:" + volume.getVolumeId());
+    }
+
+    @Override
+    public void close() throws Exception {
+        try (cluster) {
+            for (AutoCloseable each : started) {
+                each.close();
+            }
+        }
+    }
+}
