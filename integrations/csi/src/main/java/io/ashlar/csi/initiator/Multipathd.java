@@ -24,8 +24,7 @@ final class Multipathd {
         Programs.Result configuration = Programs.onHost("multipathd", "show", "config");
         if (!configuration.isSuccess() || !configuration.output().contains("defaults {")) {
             throw CsiException.failedPrecondition(
-                    "multipathd does not answer on this node (%s); install multipath-tools, and start multipathd",
-                    configuration.output());
+                    "multipathd does not answer on this node; install multipath-tools, and start multipathd");
         }
         if (configuration.output().contains("ASHLAR")) {
             return;

@@ -75,12 +75,13 @@ public record Mount(Path point, String device, String type, boolean isReadOnly) 
                         point.toString()));
     }
 
-    public static void bind(Path source, Path point, boolean isReadOnly) throws IOException {
+    /** The new mount inherits the flags of the source's. */
+    public static void bind(Path source, Path point, boolean addsReadOnly) throws IOException {
         Programs.run(
                 "mount",
                 "-n",
                 "-o",
-                isReadOnly ? "bind,ro" : "bind",
+                addsReadOnly ? "bind,ro" : "bind",
                 source.toString(),
                 point.toString());
     }

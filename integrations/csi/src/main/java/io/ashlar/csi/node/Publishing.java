@@ -54,7 +54,7 @@ final class Publishing {
             if (volume.isBlock()) {
                 bindDevice(device, target, isReadOnly);
             } else {
-                Mount.bind(stagingPath, Files.createDirectories(target), isReadOnly);
+                bindDirectory(stagingPath, target, isReadOnly);
             }
         }
     }
@@ -88,6 +88,28 @@ final class Publishing {
         });
     }
 
+    /**
+     * A bind mount propagates to the host before it becomes read-only, so the host's copy stays
+     * writable. A bind mount of a read-only mount is read-only everywhere.
+     */
+    private static void bindDirectory(Path source, Path target, boolean isReadOnly)
+            throws IOException {
+        Files.createDirectories(target);
+        if (!isReadOnly) {
+            Mount.bind(source, target, false);
+            return;
+        }
+        Path intermediate = intermediate(target);
+        remove(intermediate);
+        Mount.bind(source, Files.createDirectory(intermediate), true);
+        Mount.bind(intermediate, target, false);
+        remove(intermediate);
+    }
+
+    private static Path intermediate(Path target) {
+        return target.resolveSibling(target.getFileName() + ".ro");
+    }
+
     private static void bindDevice(BlockDevice device, Path target, boolean isReadOnly)
             throws IOException {
         // A read-only mount does not prevent writes to a device.
@@ -103,7 +125,12 @@ final class Publishing {
      * contents.
      */
     static void unpublish(Path target) throws IOException {
-        Mount.removeAll(target);
-        Files.deleteIfExists(target);
+        remove(intermediate(target));
+        remove(target);
+    }
+
+    private static void remove(Path point) throws IOException {
+        Mount.removeAll(point);
+        Files.deleteIfExists(point);
     }
 }
