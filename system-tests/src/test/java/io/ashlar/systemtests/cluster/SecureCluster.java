@@ -52,6 +52,10 @@ public final class SecureCluster implements AutoCloseable {
         nodes.killNode(node);
     }
 
+    public void restart(int node) throws IOException, InterruptedException {
+        nodes.startNode(node);
+    }
+
     /** Runs an {@code ashlar} command line without quoting as an admin; returns its output. */
     public String run(String commandLine) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(commandLine.split(" +")));

@@ -39,18 +39,23 @@ public record GuestImage(Path kernel, Path archive, Path disk, String accelerato
         return build(home().resolve("debian13"), ONE_THREAD, "13");
     }
 
+    /** Like {@link #get}, with containerd. It has no {@link #disk}. */
+    public static GuestImage withContainerd() throws IOException, InterruptedException {
+        return build(home().resolve("containers"), THREAD_PER_CPU, "containers");
+    }
+
     private static Path home() {
         String kept =
                 System.getProperty("ashlar.guest", KernelLab.TARGET.resolve("guest").toString());
         return Path.of(kept).toAbsolutePath();
     }
 
-    private static GuestImage build(Path directory, String accelerator, String... release)
+    private static GuestImage build(Path directory, String accelerator, String... variant)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>();
         command.add(KernelLab.HOME.resolve("system-tests/src/test/guest/build").toString());
         command.add(directory.toString());
-        command.addAll(List.of(release));
+        command.addAll(List.of(variant));
         Program.Result result = Program.run(BUILD_TIMEOUT, Map.of(), command);
         if (result.exitCode() != 0) {
             throw new AssertionError(result.errors().strip());

@@ -32,7 +32,13 @@ public final class GuestWithFiles implements AutoCloseable {
      * @param logs for the guest's console
      */
     public void boot(Path logs, List<Path> directories) throws IOException, InterruptedException {
-        Machine plain = Machine.withInitiator(GuestImage.get(), fabric, KernelLab.INITIATOR);
+        boot(GuestImage.get(), logs, directories);
+    }
+
+    /** The same with another image, and more options of QEMU. */
+    public void boot(GuestImage image, Path logs, List<Path> directories, String... qemuOptions)
+            throws IOException, InterruptedException {
+        Machine plain = Machine.withInitiator(image, fabric, KernelLab.INITIATOR).and(qemuOptions);
         List<String> options = new ArrayList<>(plain.options());
         StringBuilder mounts = new StringBuilder("modprobe -a 9pnet_virtio 9p\n");
         for (int i = 0; i < directories.size(); i++) {
