@@ -18,8 +18,9 @@ record Packages(Path tarball, Path deb) {
                 List.of(
                         HOME.resolve("bin/package").toString(),
                         TARGET.resolve("package").toString());
+        Map<String, String> environment = Map.of("ASHLAR_NO_BUILD", "1", "ASHLAR_NO_IMAGE", "1");
         List<String> files =
-                Program.run(Duration.ofMinutes(10), Map.of("ASHLAR_NO_BUILD", "1"), command)
+                Program.run(Duration.ofMinutes(10), environment, command)
                         .orThrow()
                         .output()
                         .lines()

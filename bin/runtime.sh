@@ -1,0 +1,21 @@
+# shellcheck shell=bash
+# Packages a Java program with its own runtime. To be sourced, with JAVA_HOME, SOURCE_DATE_EPOCH and a scratch
+# directory WORK.
+
+# write_launcher_jar DIRECTORY MAIN_CLASS VERSION: adds ashlar.jar, which only names the main class, the directory's
+# jars in a fixed order, and the package's version.
+write_launcher_jar() {
+    {
+        echo "Main-Class: $2"
+        echo "Class-Path: "
+        find "$1" -name '*.jar' -printf '  %f\n' | LC_ALL=C sort
+    } > "$WORK/manifest"
+    echo "$3" > "$WORK/ashlar-version"
+    "$JAVA_HOME/bin/jar" -c --date "$(date -u -d "@$SOURCE_DATE_EPOCH" +%FT%TZ)" -f "$1/ashlar.jar" -m "$WORK/manifest" \
+        -C "$WORK" ashlar-version
+}
+
+# link_runtime DIRECTORY MODULES
+link_runtime() {
+    "$JAVA_HOME/bin/jlink" --add-modules "$2" --strip-java-debug-attributes --no-header-files --no-man-pages --output "$1"
+}
