@@ -11,7 +11,7 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # Packages that one suite needs. They are installed only for that suite, and for a test that is
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
-    [lint]="npm libperl-critic-perl flake8 mypy"
+    [lint]="npm libperl-critic-perl flake8 mypy yamllint"
     [integrations]="libio-socket-ssl-perl libjson-perl"
     [interfaces]="chromium-driver prometheus"
 )
@@ -82,6 +82,12 @@ install_packages() {
     "${apt[@]}" update > /dev/null && "${apt[@]}" install --no-install-recommends "$@" > /dev/null
 }
 
+# Whether a suite has yet to install its programs from conda-forge.
+needs_micromamba() {
+    [[ " ${SUITES[*]} " = *" backup "* && ! -x target/seaweedfs/bin/weed ]] \
+        || [[ " ${SUITES[*]} " = *" kubernetes "* && ! -x system-tests/target/kubernetes/programs/bin/kubelet ]]
+}
+
 # Installs what is missing if it can, and sets UNMET_TAGS. With CI=true an unmet need ends the run.
 check_prerequisites() {
     local missing
@@ -92,8 +98,7 @@ check_prerequisites() {
     mapfile -t missing < <(missing_packages)
     UNMET_TAGS=("${missing[@]/#/needs.}")
     [ "$(id -u)" = 0 ] || UNMET_TAGS+=(needs.root)
-    # bin/s3-server installs its server with it.
-    if [[ " ${SUITES[*]} " = *" backup "* && ! -x target/seaweedfs/bin/weed ]] && ! command -v micromamba > /dev/null; then
+    if needs_micromamba && ! command -v micromamba > /dev/null; then
         UNMET_TAGS+=(needs.micromamba)
     fi
     if [ "${CI:-}" = true ] && [ ${#UNMET_TAGS[@]} != 0 ]; then

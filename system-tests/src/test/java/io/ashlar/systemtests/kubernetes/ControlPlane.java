@@ -1,0 +1,84 @@
+package io.ashlar.systemtests.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.DevCluster;
+import io.ashlar.systemtests.cluster.Program;
+import io.ashlar.systemtests.cluster.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** etcd and Kubernetes' API server, controller manager and scheduler, in a network namespace. */
+final class ControlPlane implements AutoCloseable {
+    static final Path HOME =
+            Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
+    static final Path SOURCES = HOME.resolve("system-tests/src/test/kubernetes");
+    static final Path TARGET =
+            Path.of(System.getProperty("ashlar.target"), "kubernetes").toAbsolutePath();
+    static final Path PROGRAMS = TARGET.resolve("programs/bin");
+
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
+    private final Path directory;
+    private final Process process;
+
+    /** Starts it on the site's first address; {@link #awaitReady} waits for it. */
+    ControlPlane(DevCluster.Site site, Path directory) throws IOException, InterruptedException {
+        this.directory = Files.createDirectories(directory);
+        Program.run(INSTALL_TIMEOUT, SOURCES.resolve("build").toString(), TARGET.toString())
+                .orThrow();
+        List<String> command = new ArrayList<>(site.prefix());
+        command.add(SOURCES.resolve("control-plane").toString());
+        command.addAll(List.of(PROGRAMS.toString(), directory.toString(), site.address(1)));
+        process =
+                Program.start(
+                        Map.of(), command, directory.resolve("out"), directory.resolve("errors"));
+    }
+
+    Path kubeconfig() {
+        return directory.resolve("kubeconfig");
+    }
+
+    Kubectl kubectl() {
+        return new Kubectl(
+                List.of(
+                        PROGRAMS.resolve("kubectl").toString(),
+                        "--kubeconfig=" + kubeconfig(),
+                        "--cache-dir=" + directory.resolve("cache")));
+    }
+
+    void awaitReady() throws InterruptedException {
+        Waiting.until(
+                "the controller manager creates the default service account",
+                START_TIMEOUT,
+                () -> {
+                    assertThat(process.isAlive())
+                            .as(
+                                    "the control plane runs: %s",
+                                    Files.readString(directory.resolve("errors")))
+                            .isTrue();
+                    return Files.exists(directory.resolve("scheduler.log"))
+                            && kubectl().attempt("get serviceaccount default").exitCode() == 0;
+                });
+    }
+
+    void addSnapshotClassCrd() throws IOException, InterruptedException {
+        String file = SOURCES.resolve("snapshot-class-crd.yaml").toString();
+        kubectl().run("create -f", file);
+        Waiting.until(
+                "the CRD is served",
+                START_TIMEOUT,
+                () -> kubectl().attempt("get volumesnapshotclasses").exitCode() == 0);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        Program.end(process);
+    }
+}

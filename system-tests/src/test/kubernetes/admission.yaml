@@ -1,0 +1,10 @@
+# As on hardened distributions, a namespace must opt out of the restricted Pod Security Standard.
+apiVersion: apiserver.config.k8s.io/v1
+kind: AdmissionConfiguration
+plugins:
+  - name: PodSecurity
+    configuration:
+      apiVersion: pod-security.admission.config.k8s.io/v1
+      kind: PodSecurityConfiguration
+      defaults: {enforce: restricted, warn: restricted}
+      exemptions: {namespaces: [default]}
