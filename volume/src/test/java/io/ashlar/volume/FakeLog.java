@@ -20,6 +20,7 @@ import io.ashlar.metadata.state.ImportBook;
 import io.ashlar.metadata.state.JobBoard;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingBook;
+import io.ashlar.metadata.state.MirrorBook;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.Projects;
@@ -72,7 +73,8 @@ final class FakeLog {
                         Access.EMPTY,
                         MappingBook.EMPTY,
                         Projects.EMPTY,
-                        BackupBook.EMPTY));
+                        BackupBook.EMPTY,
+                        MirrorBook.EMPTY));
     }
 
     ControlState newest() {
@@ -169,7 +171,8 @@ final class FakeLog {
                         state.access(),
                         state.mappingBook(),
                         state.projects(),
-                        state.backups()));
+                        state.backups(),
+                        state.mirrors()));
         world.nodes.values().forEach(node -> node.metadata.onAppended());
     }
 
