@@ -51,8 +51,8 @@ class KubeletIT {
             ashlar = started.storage().api(KILLED_NODE + 1, started.storage().adminToken());
             writers =
                     List.of(
-                            new Workload(kubectl, "nvme", "ashlar"),
-                            new Workload(kubectl, "iscsi", "ashlar-iscsi"));
+                            new Workload(kubectl, installation.node(), "nvme", "ashlar"),
+                            new Workload(kubectl, installation.node(), "iscsi", "ashlar-iscsi"));
 
             startWriters();
             checkMounts();
@@ -182,7 +182,12 @@ class KubeletIT {
             for (String claim : writer.claims()) {
                 sidecars.snapshot(claim);
             }
-            var copy = new Workload(kubectl, writer.name() + "-restored", writer.storageClass());
+            var copy =
+                    new Workload(
+                            kubectl,
+                            installation.node(),
+                            writer.name() + "-restored",
+                            writer.storageClass());
             restores.add(new Restore(copy, before, writer.acknowledged() + 1));
             // The source changes between the snapshot and the restore.
             checksums.put(copy, checksums.get(writer));

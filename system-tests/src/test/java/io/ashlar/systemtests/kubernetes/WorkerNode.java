@@ -11,6 +11,9 @@ import java.util.stream.Collectors;
 
 /** The Linux guest as a Kubernetes node, with containerd, open-iscsi and multipathd. */
 final class WorkerNode {
+    /** Without AVX, ERMS and five-level paging, which are slow to emulate. */
+    private static final String CPU = "Westmere";
+
     private static final String MEMORY_MIB = "2048";
     private static final long DISK_BYTES = 2L << 30;
 
@@ -61,6 +64,8 @@ final class WorkerNode {
                 GuestImage.withContainerd(),
                 directory,
                 List.of(ControlPlane.SOURCES, ControlPlane.TARGET),
+                "-cpu",
+                CPU,
                 "-m",
                 MEMORY_MIB,
                 "-drive",
@@ -98,6 +103,16 @@ final class WorkerNode {
                         "ls /sys/block | sed -E '/^(loop|vda)/d'; losetup --all; sed -n '/kubernetes.io.csi/p' /proc/mounts")
                 .lines()
                 .toList();
+    }
+
+    /** Runs a command with a container's mounts. {@code kubectl exec} takes seconds here. */
+    String runInContainer(String containerId, String command)
+            throws IOException, InterruptedException {
+        String task =
+                containerId.replace(
+                        "containerd://", "/run/containerd/io.containerd.runtime.v2.task/k8s.io/");
+        return guest.run(
+                "PATH=/bin nsenter -t $(< %s/init.pid) -m -p -- %s".formatted(task, command));
     }
 
     void killContainer(String containerId) throws IOException, InterruptedException {

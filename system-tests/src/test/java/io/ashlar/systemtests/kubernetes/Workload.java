@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
  *
  * @param storageClass one of the shipped classes for ext4; it also labels the records
  */
-record Workload(Kubectl kubectl, String name, String storageClass) {
+record Workload(Kubectl kubectl, WorkerNode node, String name, String storageClass) {
     private static final List<String> KINDS = List.of("ext4", "xfs", "block");
 
     private static final String CLAIM =
@@ -91,7 +91,7 @@ record Workload(Kubectl kubectl, String name, String storageClass) {
     }
 
     boolean hasRestarted() throws IOException, InterruptedException {
-        JsonNode status = kubectl.get("pod/" + name).at("/status/containerStatuses/0");
+        JsonNode status = containerStatus();
         return status.path("restartCount").asInt() > 0 && status.path("state").has("running");
     }
 
@@ -124,6 +124,12 @@ record Workload(Kubectl kubectl, String name, String storageClass) {
     }
 
     List<String> exec(String words) throws IOException, InterruptedException {
-        return kubectl.run("exec " + name + " -- " + words).lines().toList();
+        return node.runInContainer(containerStatus().path("containerID").asString(), words)
+                .lines()
+                .toList();
+    }
+
+    private JsonNode containerStatus() throws IOException, InterruptedException {
+        return kubectl.get("pod/" + name).at("/status/containerStatuses/0");
     }
 }
