@@ -1,5 +1,6 @@
 package io.ashlar.node;
 
+import io.ashlar.common.FormatVersion;
 import io.ashlar.common.NodeId;
 import io.ashlar.metadata.MetadataClient;
 import io.ashlar.metadata.command.Command;
@@ -145,7 +146,9 @@ public final class FakeMetadata implements MetadataClient {
      * start.
      */
     private void checkSnapshot(Command command) {
-        if (state.index() < 200 && state.placementGroups().size() <= 1024) {
+        if (state.index() < 200
+                && state.versions().active() <= FormatVersion.NEWEST.number()
+                && state.placementGroups().size() <= 1024) {
             ByteBuf bytes = Unpooled.buffer();
             BackupCodec.writeState(bytes, state);
             if (!SnapshotCodec.read(bytes).state().equals(state)) {

@@ -175,6 +175,10 @@ class MirrorsApiTest {
             south.refuses("DELETE", "mirrors/shop", "", "--force");
             south.refuses("POST", "mirrors/shop/resync", "", "follows the peer already");
 
+            south.ok("POST", "mirrors/shop/rehearse", "{}");
+            assertThat(south.ok("GET", "volumes/db-rehearsal", "").path("standbyOf").isNull())
+                    .isTrue();
+
             north.isChanged = true;
             south.ok("POST", "mirrors/shop/verify", "");
             south.await("mismatch");

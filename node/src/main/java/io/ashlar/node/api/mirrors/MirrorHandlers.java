@@ -60,14 +60,10 @@ public final class MirrorHandlers {
         addAction(routes, one + "/failover", (state, mirror, _) -> demotion(state, mirror));
         addAction(routes, one + "/promote", (_, mirror, r) -> promotion(mirror, r.flag("force")));
         addAction(routes, one + "/resync", (state, mirror, _) -> resync(state, mirror));
-        addAction(
-                routes,
+        routes.add(
+                "POST",
                 one + "/rehearse",
-                (_, _, r) ->
-                        new MirrorChange.Rehearse(
-                                Objects.requireNonNullElse(
-                                        r.body(MirrorSchemas.RehearseMirror.class).suffix(),
-                                        "-rehearsal")));
+                (r, p) -> rehearse(p.get("mirror"), r.body(MirrorSchemas.RehearseMirror.class)));
         addAction(
                 routes,
                 one + "/verify",
@@ -94,6 +90,13 @@ public final class MirrorHandlers {
                     services.commands().submit(mirror, 0, action.decide(state, mirror, r));
                     return show(mirror.name());
                 });
+    }
+
+    private ApiResponse rehearse(String name, MirrorSchemas.RehearseMirror request) {
+        String suffix = Objects.requireNonNullElse(request.suffix(), "-rehearsal");
+        services.commands()
+                .submit(named(control.current(), name), 0, new MirrorChange.Rehearse(suffix));
+        return show(name);
     }
 
     private static Mirror named(ControlState state, String name) {
