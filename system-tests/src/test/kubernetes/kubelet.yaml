@@ -10,7 +10,6 @@ registerWithTaints:
   - {key: no-registry, effect: NoSchedule}
 resolvConf: ""
 makeIPTablesUtilChains: false
-localStorageCapacityIsolation: false
 imageGCHighThresholdPercent: 100
 evictionHard: {memory.available: 1Mi}
 # The kubelet notices an expanded volume when it syncs the pod.
