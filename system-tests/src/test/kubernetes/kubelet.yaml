@@ -14,3 +14,4 @@ imageGCHighThresholdPercent: 100
 evictionHard: {memory.available: 1Mi}
 # The kubelet notices an expanded volume when it syncs the pod.
 syncFrequency: 20s
+volumeStatsAggPeriod: 20s

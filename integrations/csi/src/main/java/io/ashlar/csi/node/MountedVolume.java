@@ -16,7 +16,7 @@ import java.util.Optional;
 /**
  * A volume at the path that a request for statistics or expansion names.
  *
- * @param path its staging path, or one of its targets
+ * @param path its staging path, one of its targets, or another mount of its device node
  */
 record MountedVolume(StagedVolume volume, Path path) {
     private static final String FAILED =
@@ -28,13 +28,22 @@ record MountedVolume(StagedVolume volume, Path path) {
         StagedVolume volume = state.find(Ids.volume(id)).orElse(null);
         if (volume != null) {
             boolean isStagingPath = volume.stagingPath().equals(path);
-            boolean isKnown = isStagingPath || volume.targets().containsKey(path);
+            boolean isKnown =
+                    isStagingPath
+                            || volume.targets().containsKey(path)
+                            || isDeviceNode(volume, path);
             // A block volume has no mount at its staging path.
             if ((isStagingPath && volume.isBlock()) || (isKnown && Mount.at(path).isPresent())) {
                 return new MountedVolume(volume, path);
             }
         }
         throw new CsiException(Code.NOT_FOUND, "volume %s is not mounted at %s", id, path);
+    }
+
+    /** The kubelet asks for a block volume's statistics at its own bind mount of the target. */
+    private static boolean isDeviceNode(StagedVolume volume, Path path) throws IOException {
+        Optional<BlockDevice> device = volume.isBlock() ? volume.disk().find() : Optional.empty();
+        return device.isPresent() && device.get().isAt(path);
     }
 
     NodeGetVolumeStatsResponse statistics(Initiators initiators) throws IOException {
