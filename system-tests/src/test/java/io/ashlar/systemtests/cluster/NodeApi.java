@@ -1,6 +1,5 @@
 package io.ashlar.systemtests.cluster;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -9,8 +8,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,8 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -49,20 +44,9 @@ public final class NodeApi {
     static NodeApi secure(URI base, Path loginFile) {
         JsonNode login = MAPPER.readTree(loginFile);
         try {
-            KeyStore anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-            anchors.load(null, null);
-            var pem =
-                    new ByteArrayInputStream(
-                            login.path("ca").asString().getBytes(StandardCharsets.US_ASCII));
-            anchors.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(anchors);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
             return new NodeApi(
                     base,
-                    HttpClient.newBuilder().sslContext(context),
+                    HttpsClients.trusting(login.path("ca").asString()),
                     login.path("token").asString());
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException(loginFile + " has no CA", e);

@@ -1,19 +1,13 @@
 package io.ashlar.systemtests.cluster;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A development cluster with TLS and tokens. */
@@ -74,18 +68,8 @@ public final class SecureCluster implements AutoCloseable {
     }
 
     public JsonApi api(int node, String token) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream ca = Files.newInputStream(caFile())) {
-            trusted.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
-        }
-        var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
         return new JsonApi(
-                HttpClient.newBuilder().sslContext(tls).build(),
+                HttpsClients.trusting(Files.readString(caFile())).build(),
                 nodes.apiUrl(node).replace("http:", "https:") + "/v1",
                 List.of("Authorization", "Bearer " + token));
     }
