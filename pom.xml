@@ -4,7 +4,7 @@
 
   <groupId>io.ashlar</groupId>
   <artifactId>ashlar</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Ashlar</name>
   <description>A replicated block store for a rack of ordinary servers.</description>
@@ -184,6 +184,29 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <!-- The launchers use every JAR in a directory, so none of another version may remain after a git pull. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>initialize</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>ashlar-*.jar</include><include>dist/lib/ashlar-*.jar</include></includes>
+                  <excludes><exclude>**/*-${project.version}*.jar</exclude></excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
