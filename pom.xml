@@ -188,7 +188,6 @@
         <!-- The launchers use every JAR in a directory, so none of another version may remain after a git pull. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
-        <version>3.5.0</version>
         <executions>
           <execution>
             <id>other-versions</id>
