@@ -5,8 +5,8 @@ import io.ashlar.api.VolumeSchemas;
 import io.ashlar.cli.client.ApiClient;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.Shell;
+import io.ashlar.common.InitiatorName;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
     static HostAccess of(ApiClient client, VolumeSchemas.Volume volume, @Nullable String name) {
         List<HostSchemas.Mapping> mappings = volume.mappings();
         if (name != null) {
-            return ofHost(client, volume, name);
+            return ofHost(client, volume, InitiatorName.parse(name));
         }
         if (mappings.size() == 1) {
             return ofHost(client, volume, mappings.getFirst().host());
@@ -62,7 +62,7 @@ record HostAccess(@Nullable String host, int lun, boolean isReadOnly, boolean ha
                 return ofRegistered(volume, host);
             }
         }
-        return anyHost(volume, name.toLowerCase(Locale.ROOT), false);
+        return anyHost(volume, name, false);
     }
 
     private static HostAccess ofRegistered(VolumeSchemas.Volume volume, HostSchemas.Host host) {

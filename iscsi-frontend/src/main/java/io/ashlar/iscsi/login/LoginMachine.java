@@ -191,7 +191,7 @@ public final class LoginMachine {
             return refuse(request, LoginStatus.MISSING_PARAMETER, "InitiatorName is missing");
         }
         String initiator = InitiatorName.normalized(given);
-        if (!InitiatorNames.isName(initiator)) {
+        if (!InitiatorName.isIscsiName(initiator)) {
             return refuse(request, LoginStatus.INITIATOR_ERROR, "InitiatorName is invalid");
         }
         boolean discovery = "Discovery".equals(type);

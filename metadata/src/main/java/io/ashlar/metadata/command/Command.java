@@ -36,6 +36,7 @@ import io.ashlar.metadata.state.MappingTarget;
 import io.ashlar.metadata.state.Member;
 import io.ashlar.metadata.state.Mirror;
 import io.ashlar.metadata.state.MirrorPeer;
+import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.Placement;
 import io.ashlar.metadata.state.ProjectAmounts;
@@ -707,7 +708,12 @@ public sealed interface Command {
             implements Command {}
 
     /** Creates a host. */
-    record CreateHost(String host) implements Command {}
+    record CreateHost(String host) implements Command {
+        @Override
+        public int formatVersion() {
+            return Names.formatVersionOfHost(host);
+        }
+    }
 
     /**
      * Removes a host's CHAP secrets. Established sessions are not affected. Versions before cluster
@@ -727,7 +733,12 @@ public sealed interface Command {
             implements Command {}
 
     /** Adds or removes an NQN of a host. Connections that use a removed NQN are closed. */
-    record SetNqn(String host, String nqn, boolean isIts) implements Command {}
+    record SetNqn(String host, String nqn, boolean isIts) implements Command {
+        @Override
+        public int formatVersion() {
+            return isIts ? Names.formatVersionOfHost(nqn) : 1;
+        }
+    }
 
     /**
      * Sets, removes or re-encrypts the NVMe keys of a known host. Established queues are not

@@ -29,14 +29,14 @@ final class HostRules {
     static Result create(Step step, Command.CreateHost command) {
         ControlState state = step.state();
         String host = command.host();
-        if (host.isEmpty() || !Names.isWord(host, Limits.HOST_MAX)) {
+        if (!Names.isHost(host)) {
             return step.rejected(
                     Reason.INVALID,
                     "host "
                             + Names.quoted(host)
                             + " is not an initiator name; use 1 to "
                             + Limits.HOST_MAX
-                            + " printable ASCII characters, such as iqn.2026-01.com.example:host1");
+                            + " bytes without spaces, such as iqn.2026-01.com.example:host1");
         }
         if (state.hosts().containsKey(host)) {
             return step.applied(state);
@@ -114,7 +114,7 @@ final class HostRules {
             nqns.remove(nqn);
             return step.applied(state.withNqns(nqns));
         }
-        if (!nqn.startsWith(NQN) || !Names.isWord(nqn, Limits.HOST_MAX)) {
+        if (!nqn.startsWith(NQN) || !Names.isHost(nqn)) {
             return step.rejected(
                     Reason.INVALID,
                     Names.quoted(nqn)

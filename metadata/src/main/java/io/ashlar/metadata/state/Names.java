@@ -1,5 +1,7 @@
 package io.ashlar.metadata.state;
 
+import java.nio.charset.StandardCharsets;
+
 /** Validates names, and quotes user input in messages. */
 public final class Names {
     public static final String NAME_RULE =
@@ -46,6 +48,21 @@ public final class Names {
             }
         }
         return true;
+    }
+
+    /**
+     * Without spaces and control characters. The API checks more; a rule of the state machine must
+     * not depend on the JDK's Unicode tables.
+     */
+    public static boolean isHost(String text) {
+        return !text.isEmpty()
+                && text.getBytes(StandardCharsets.UTF_8).length <= Limits.HOST_MAX
+                && text.chars().noneMatch(c -> c == ' ' || Character.isISOControl(c));
+    }
+
+    /** The format version that a host's name needs: version 1 has only ASCII. */
+    public static int formatVersionOfHost(String text) {
+        return isHost(text) && !isWord(text, Limits.HOST_MAX) ? 2 : 1;
     }
 
     private static boolean isIn(char c, char first, char last) {

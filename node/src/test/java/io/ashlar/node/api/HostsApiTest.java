@@ -205,7 +205,15 @@ class HostsApiTest extends ApiFixture {
 
     /** Protects from hosts that never come: no initiator has such a name. */
     @ParameterizedTest
-    @ValueSource(strings = {"esx 1", "iqn.x:a,b", "iqn.x:a b", "eui.123", "naa.x", "iqn."})
+    @ValueSource(
+            strings = {
+                "esx 1",
+                "iqn.x:a,b",
+                "iqn.x:a b",
+                "InitiatorName=",
+                "iqn.x:\\u202eb",
+                "iqn.x:\\ud800"
+            })
     void refusesWhatIsNoNameOfAnInitiator(String name) {
         String body = "{\"name\": \"" + name + "\"}";
         assertThat(failure(send("POST", "/v1/hosts", body), 400).remedy()).contains("iqn.");
@@ -219,10 +227,50 @@ class HostsApiTest extends ApiFixture {
                 "EUI.02004567A425678D",
                 "naa.52004567BA64678D",
                 "naa.62004567BA64678D0123456789ABCDEF",
+                "eui.123",
+                "naa.x",
+                "nqn.x:a,b",
                 "backup1"
             })
     void takesEveryFormOfName(String name) {
         assertThat(send("POST", "/v1/hosts", "{\"name\": \"" + name + "\"}").status())
                 .isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "InitiatorName=iqn.x:H",
+                " InitiatorName = iqn.x:h\\r\\n",
+                "\\ufeff## DO NOT EDIT\\n# InitiatorName=iqn.x:old\\nInitiatorName=iqn.x:h\\nInitiatorAlias=a\\n"
+            })
+    void acceptsTheNameAsOpenIscsiStoresIt(String text) {
+        assertThat(send("POST", "/v1/hosts", "{\"name\": \"" + text + "\"}").status())
+                .isEqualTo(201);
+        assertThat(metadata.state().hosts()).containsOnlyKeys("iqn.x:h");
+        assertThat(get("/v1/hosts/InitiatorName=iqn.x:H", HostSchemas.Host.class).name())
+                .isEqualTo("iqn.x:h");
+    }
+
+    @Test
+    void deletesAHostThatAnEarlierReleaseStoredWithThePrefix() {
+        metadata.apply(new Command.CreateHost("initiatorname=iqn.x:h"));
+        metadata.apply(new Command.CreateHost("iqn.x:h"));
+        assertThat(send("DELETE", "/v1/hosts/initiatorname=iqn.x:h", "").status()).isEqualTo(204);
+        assertThat(metadata.state().hosts()).containsOnlyKeys("iqn.x:h");
+    }
+
+    @Test
+    void namesBeyondAsciiNeedFormatVersion2() {
+        String body = "{\"name\": \"iqn.1991-05.com.microsoft:BU\\u0308RO-PC\"}";
+        assertThat(failure(send("POST", "/v1/hosts", body), 409).remedy())
+                .contains("upgrade finalize");
+
+        finalizeUpgrade();
+        assertThat(send("POST", "/v1/hosts", body).status()).isEqualTo(201);
+        String path = "/v1/hosts/iqn.1991-05.com.microsoft:büro-pc";
+        assertThat(send("PUT", path + "/nqns/nqn.x:Büro", "").status()).isEqualTo(200);
+        assertThat(get(path, HostSchemas.Host.class).nqns()).containsExactly("nqn.x:Büro");
+        failure(send("POST", "/v1/hosts", "{\"name\": \"" + "ü".repeat(112) + "\"}"), 400);
     }
 }

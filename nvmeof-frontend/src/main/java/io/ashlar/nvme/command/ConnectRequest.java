@@ -1,5 +1,6 @@
 package io.ashlar.nvme.command;
 
+import io.ashlar.common.InitiatorName;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
@@ -46,7 +47,6 @@ public record ConnectRequest(
     public static final int HOST = 512;
 
     private static final int NQN_FIELD_BYTES = 256;
-    private static final int NQN_BYTES_MAX = 223;
     private static final int NO_FLOW_CONTROL = 0x04;
 
     /** An invalid parameter. */
@@ -83,18 +83,6 @@ public record ConnectRequest(
                 name(data, HOST));
     }
 
-    /** Names are logged, so none may break a line or change the direction of its text. */
-    private static boolean isPrintable(int c) {
-        return switch (Character.getType(c)) {
-            case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR ->
-                    false;
-            default -> c != ' ';
-        };
-    }
-
     private static String name(byte[] data, int at) {
         int length = 0;
         while (length < NQN_FIELD_BYTES && data[at + length] != 0) {
@@ -104,8 +92,7 @@ public record ConnectRequest(
         try {
             String name =
                     StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            boolean isPrintable = name.codePoints().allMatch(ConnectRequest::isPrintable);
-            if (length <= NQN_BYTES_MAX && name.startsWith("nqn.") && isPrintable) {
+            if (InitiatorName.isNqn(name)) {
                 return name;
             }
         } catch (CharacterCodingException e) {

@@ -2,7 +2,6 @@ package io.ashlar.iscsi.scsi.reservation;
 
 import io.ashlar.common.InitiatorName;
 import io.ashlar.common.reservation.Nexus;
-import io.ashlar.iscsi.login.InitiatorNames;
 import io.ashlar.iscsi.scsi.task.Cdb;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -81,7 +80,7 @@ public final class TransportIds {
         int separator = port.lastIndexOf(SEPARATOR);
         if (length == text.length
                 || separator <= 0
-                || !InitiatorNames.isName(port.substring(0, separator))) {
+                || !InitiatorName.isIscsiName(port.substring(0, separator))) {
             return null;
         }
         String isid = port.substring(separator + SEPARATOR.length());

@@ -98,7 +98,7 @@ public final class ProjectHandlers {
     }
 
     private ApiResponse assign(Routes.PathParameters path, boolean isMember) {
-        String host = InitiatorName.normalized(path.get("host"));
+        String host = InitiatorName.parse(path.get("host"));
         control.submit(new Command.AssignHost(path.get("project"), host, isMember));
         return ApiResponse.ok(show(path.get("project")));
     }

@@ -99,13 +99,13 @@ public final class HostGroupHandlers {
     }
 
     HostSchemas.HostGroup add(String name, String host) {
-        control.submit(new Command.JoinHostGroup(name, InitiatorName.normalized(host)));
+        control.submit(new Command.JoinHostGroup(name, InitiatorName.parse(host)));
         return show(name);
     }
 
     void remove(String name, String host) {
         unmapping.submit(
-                new Command.LeaveHostGroup(name, InitiatorName.normalized(host)),
+                new Command.LeaveHostGroup(name, InitiatorName.parse(host)),
                 _ -> {
                     HostGroup group =
                             control.unfiltered().hostGroups().get(ProjectContext.qualified(name));

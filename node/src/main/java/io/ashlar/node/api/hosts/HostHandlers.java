@@ -14,21 +14,9 @@ import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /** Requests about hosts and their mappings. */
 public final class HostHandlers {
-    /**
-     * The prefixes of RFC 7143, section 4.2.7, and of NVMe; the rest is lenient, to match real
-     * hosts.
-     */
-    private static final Pattern NAME =
-            Pattern.compile("([in]qn\\.[!-+\\--~]+|eui\\.[0-9a-f]{16}|naa\\.([0-9a-f]{16}){1,2})");
-
-    /** Against the RFC, but libiscsi and others log in with such names. */
-    private static final Pattern PLAIN_NAME =
-            Pattern.compile("(?!(?:[in]qn|eui|naa)\\.)[!-+\\--~]+");
-
     private final ControlAccess control;
     private final Unmapping unmapping;
     private final Mapper mapper;
@@ -106,7 +94,7 @@ public final class HostHandlers {
     }
 
     HostSchemas.Host show(String host) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         ControlState state = control.current();
         if (!state.hosts().containsKey(name)) {
             throw ApiException.notFound(
@@ -119,8 +107,8 @@ public final class HostHandlers {
         if (request.name() == null || request.name().isBlank()) {
             throw ApiException.invalid("'name' is missing", "give the host's initiator name");
         }
-        String name = InitiatorName.normalized(request.name());
-        if (!NAME.matcher(name).matches() && !PLAIN_NAME.matcher(name).matches()) {
+        String name = InitiatorName.parse(request.name());
+        if (!InitiatorName.isIscsiName(name) && !InitiatorName.isNqn(name)) {
             throw ApiException.invalid(
                     "'" + request.name() + "' is not an initiator name",
                     "give the one that the host itself shows, such as"
@@ -133,14 +121,19 @@ public final class HostHandlers {
     }
 
     HostSchemas.Host addNqn(String host, String nqn, boolean force) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
+        if (!InitiatorName.isNqn(nqn)) {
+            throw ApiException.invalid(
+                    "'" + nqn + "' is not an NQN",
+                    "copy what the host has in /etc/nvme/hostnqn, such as nqn.2014-08.org.nvmexpress:uuid:...");
+        }
         new Lockouts(control).checkNewNqn(name, nqn, force);
         control.submit(new Command.SetNqn(name, nqn, true));
         return show(name);
     }
 
     HostSchemas.Host removeNqn(String host, String nqn) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         unmapping.submit(
                 new Command.SetNqn(name, nqn, false),
                 state -> state.hosts().containsKey(name) ? mappedTo(name) : List.of());
@@ -156,7 +149,7 @@ public final class HostHandlers {
 
     /** Answers a fence only when none of the host's I/O can take effect any more. */
     HostSchemas.Host fence(String host, boolean isFenced) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         control.submit(new Command.FenceHost(name, isFenced));
         if (isFenced) {
             control.current();
@@ -172,7 +165,7 @@ public final class HostHandlers {
     }
 
     void delete(String name) {
-        control.submit(new Command.DeleteHost(InitiatorName.normalized(name)));
+        control.submit(new Command.DeleteHost(InitiatorName.parse(name)));
     }
 
     List<HostSchemas.Mapping> mappings() {
@@ -180,7 +173,7 @@ public final class HostHandlers {
     }
 
     HostSchemas.Mapping map(String name, String volume, HostSchemas.MapVolume request) {
-        String host = InitiatorName.normalized(name);
+        String host = InitiatorName.parse(name);
         HostSchemas.GroupMapping made = mapper.map(MappingTarget.host(host), volume, request);
         return new HostSchemas.Mapping(
                 host, volume, made.lun(), null, made.readOnly(), made.exclusive());
@@ -188,7 +181,7 @@ public final class HostHandlers {
 
     void unmap(String host, String volume) {
         VolumeId id = VolumeHandlers.named(control.current(), volume).id();
-        unmapping.submit(new Command.UnmapVolume(InitiatorName.normalized(host), id), id);
+        unmapping.submit(new Command.UnmapVolume(InitiatorName.parse(host), id), id);
     }
 
     /** Maps a volume to every host, registered or not. */

@@ -81,7 +81,7 @@ public final class HostSecretHandlers {
     }
 
     HostSchemas.Host setChap(String host, HostSchemas.HostChap request, boolean force) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         if (request.secret() == null) {
             throw ApiException.invalid(
                     "'secret' is missing",
@@ -119,7 +119,7 @@ public final class HostSecretHandlers {
     }
 
     HostSchemas.Host removeChap(String host, boolean force) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         lockouts.checkSecrets(name, before -> before.withClear(Optional.empty()), force);
         control.submit(new Command.SetChap(name, Optional.empty()));
         return hosts.show(name);
@@ -169,12 +169,12 @@ public final class HostSecretHandlers {
     }
 
     private SealedNvmeKeys seal(String host, NvmeKeys clear) {
-        return SealedNvmeKeys.of(keys.shared(), InitiatorName.normalized(host), clear);
+        return SealedNvmeKeys.of(keys.shared(), InitiatorName.parse(host), clear);
     }
 
     private HostSchemas.Host changeNvmeKeys(
             String host, UnaryOperator<SealedNvmeKeys> change, boolean force) {
-        String name = InitiatorName.normalized(host);
+        String name = InitiatorName.parse(host);
         SealedNvmeKeys before =
                 control.current().hosts().getOrDefault(name, new HostRecord(name)).nvme();
         SealedNvmeKeys after = change.apply(before);
