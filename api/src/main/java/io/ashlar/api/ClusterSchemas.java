@@ -377,7 +377,8 @@ public final class ClusterSchemas {
             int node,
             String action,
             @Nullable String detail,
-            @Nullable String token) {}
+            @Nullable String token,
+            @Nullable String summary) {}
 
     /** An error response. */
     public record Failure(String code, String message, String remedy) {}

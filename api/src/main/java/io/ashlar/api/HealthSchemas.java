@@ -39,4 +39,17 @@ public final class HealthSchemas {
 
     /** Request: a mute. */
     public record SetMute(@Nullable String subject, @Nullable Long seconds) {}
+
+    /**
+     * A period in which a condition was present.
+     *
+     * @param ended null while it lasts
+     */
+    public record ClusterEvent(
+            String code,
+            String severity,
+            String subject,
+            String message,
+            String began,
+            @Nullable String ended) {}
 }

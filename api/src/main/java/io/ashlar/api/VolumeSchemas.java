@@ -84,7 +84,8 @@ public final class VolumeSchemas {
             @Nullable String durability,
             @Nullable String writeProtectedBy,
             @Nullable Long usedBytes,
-            @Nullable UUID origin) {}
+            @Nullable UUID origin,
+            @Nullable String wwn) {}
 
     /**
      * A volume in the trash.

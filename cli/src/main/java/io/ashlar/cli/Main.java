@@ -1,6 +1,7 @@
 package io.ashlar.cli;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
 import io.ashlar.cli.backup.BackupCommand;
 import io.ashlar.cli.client.Views;
 import io.ashlar.cli.commands.ApiCommand;
@@ -229,6 +230,19 @@ public final class Main implements Runnable {
         connection.print(
                 json,
                 () -> AuditText.entries(List.of(Views.of(json, ClusterSchemas.Audit[].class))));
+    }
+
+    @Command(
+            name = "events",
+            description =
+                    "Show when health conditions, such as a lost node or disk, began and ended.")
+    void events(@Mixin Connection connection) {
+        JsonNode json = connection.client().get("/v1/events");
+        connection.print(
+                json,
+                () ->
+                        AuditText.events(
+                                List.of(Views.of(json, HealthSchemas.ClusterEvent[].class))));
     }
 
     @Command(

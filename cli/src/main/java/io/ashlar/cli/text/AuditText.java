@@ -1,10 +1,11 @@
 package io.ashlar.cli.text;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.HealthSchemas;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Formats the audit log. */
+/** Formats the audit log and the cluster events. */
 public final class AuditText {
     private AuditText() {}
 
@@ -27,6 +28,19 @@ public final class AuditText {
                             ? entry.action()
                             : entry.action() + " " + entry.detail());
             table.row(cells.toArray());
+        }
+        return table.render();
+    }
+
+    public static String events(List<HealthSchemas.ClusterEvent> events) {
+        Table table = new Table("BEGAN", "ENDED", "SEVERITY", "CODE", "EVENT");
+        for (HealthSchemas.ClusterEvent event : events) {
+            table.row(
+                    event.began(),
+                    event.ended() == null ? "-" : event.ended(),
+                    event.severity(),
+                    event.code(),
+                    event.message());
         }
         return table.render();
     }

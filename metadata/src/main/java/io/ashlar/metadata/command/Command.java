@@ -20,6 +20,7 @@ import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.CachedWrites;
+import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.CopyPointRecord;
@@ -81,6 +82,13 @@ public sealed interface Command {
      * @param count 1, 3, 5 or 7, and at most the number of nodes; 0 to unset it
      */
     record SetVoters(int count) implements Version2 {}
+
+    /** Records which health conditions are present at a time; the events of all others end. */
+    record NoteConditions(List<ClusterEvent> present, long millis) implements Version2 {
+        public NoteConditions {
+            present = List.copyOf(present);
+        }
+    }
 
     /**
      * Splits every group of a pool (docs/protocol.md, "Splits").

@@ -59,6 +59,7 @@ public final class ControlStateMachine {
             case Command.FreezeForMove c -> PoolMoveRules.freeze(step, c);
             case Command.FinishLayer c -> PoolMoveRules.finish(step, c);
             case Command.ChangeSettings c -> JobRules.changeSettings(step, c);
+            case Command.NoteConditions c -> EventRules.note(step, c);
             case Command.SetVoters c -> NodeRules.setVoters(step, c);
             case Command.CreatePool c -> PoolRules.create(step, c);
             case Command.CompressPool c -> PoolRules.compress(step, c);

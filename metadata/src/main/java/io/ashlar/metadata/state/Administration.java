@@ -21,7 +21,8 @@ public record Administration(
         List<AuditEntry> audit,
         SortedMap<String, DoneRequest> requests,
         List<HealthMute> mutes,
-        int voters) {
+        int voters,
+        EventLog eventLog) {
     /** No number of voters is set: three, or as many as there are. */
     public static final int VOTERS_AUTO = 0;
 
@@ -34,12 +35,21 @@ public record Administration(
         mutes = List.copyOf(mutes);
     }
 
+    /** Without events. */
+    public Administration(
+            List<AuditEntry> audit,
+            SortedMap<String, DoneRequest> requests,
+            List<HealthMute> mutes,
+            int voters) {
+        this(audit, requests, mutes, voters, EventLog.EMPTY);
+    }
+
     public Administration withMutes(List<HealthMute> newMutes) {
-        return new Administration(audit, requests, newMutes, voters);
+        return new Administration(audit, requests, newMutes, voters, eventLog);
     }
 
     public Administration withVoters(int count) {
-        return new Administration(audit, requests, mutes, count);
+        return new Administration(audit, requests, mutes, count, eventLog);
     }
 
     /** An even number tolerates no more failures than the odd one below it. */
@@ -47,11 +57,16 @@ public record Administration(
         return count == VOTERS_AUTO || (count > 0 && count <= 7 && count % 2 == 1);
     }
 
+    public Administration with(EventLog log) {
+        return new Administration(audit, requests, mutes, voters, log);
+    }
+
     public Administration with(AuditEntry entry) {
         List<AuditEntry> more = new ArrayList<>(audit);
         more.add(entry);
         int excess = Math.max(0, more.size() - Limits.AUDIT_ENTRIES_MAX);
-        return new Administration(more.subList(excess, more.size()), requests, mutes, voters);
+        return new Administration(
+                more.subList(excess, more.size()), requests, mutes, voters, eventLog);
     }
 
     public Administration with(String key, DoneRequest request) {
@@ -66,6 +81,6 @@ public record Administration(
                                     .thenComparing(Map.Entry::getKey))
                     .ifPresent(oldest -> more.remove(oldest.getKey()));
         }
-        return new Administration(audit, more, mutes, voters);
+        return new Administration(audit, more, mutes, voters, eventLog);
     }
 }

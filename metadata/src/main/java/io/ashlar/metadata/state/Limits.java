@@ -111,6 +111,12 @@ public final class Limits {
     /** Length of an audit entry's action, and of its detail. */
     public static final int AUDIT_TEXT_MAX = 300;
 
+    public static final int EVENTS_MAX = 1024;
+    public static final int OPEN_EVENTS_MAX = 128;
+
+    /** Length of an event's subject, and of its message. */
+    public static final int EVENT_TEXT_MAX = 300;
+
     /** Requests with a key that are remembered, the newest. */
     public static final int KEYED_REQUESTS_MAX = 1024;
 

@@ -51,6 +51,10 @@ public final class ProtoCommandCodec {
                             .setProject(project)
                             .setHost(host)
                             .setIsMember(isMember);
+            case Command.NoteConditions(var present, long millis) ->
+                    message.getNoteConditionsBuilder()
+                            .addAllPresent(ProtoEventCodec.toMessages(present))
+                            .setMillis(millis);
             case Command.SetVoters(int count) -> message.getSetVotersBuilder().setCount(count);
             case Command.SplitPool(int pool, int groups) ->
                     message.getSplitPoolBuilder().setPool(pool).setGroups(groups);
@@ -144,6 +148,10 @@ public final class ProtoCommandCodec {
                             message.getAssignHost().getProject(),
                             message.getAssignHost().getHost(),
                             message.getAssignHost().getIsMember());
+            case NOTE_CONDITIONS ->
+                    new Command.NoteConditions(
+                            ProtoEventCodec.read(message.getNoteConditions().getPresentList()),
+                            message.getNoteConditions().getMillis());
             case SET_VOTERS -> new Command.SetVoters(message.getSetVoters().getCount());
             case SPLIT_POOL ->
                     new Command.SplitPool(

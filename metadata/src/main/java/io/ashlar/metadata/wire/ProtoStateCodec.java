@@ -6,6 +6,7 @@ import io.ashlar.metadata.state.Access;
 import io.ashlar.metadata.state.Administration;
 import io.ashlar.metadata.state.ApiToken;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.EventLog;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.wire.proto.Proto;
 import io.netty.buffer.ByteBuf;
@@ -42,6 +43,8 @@ public final class ProtoStateCodec {
                         .setInSyncMinWanted(pool.inSyncMinWanted());
             }
         }
+        message.addAllEvents(
+                ProtoEventCodec.toMessages(state.administration().eventLog().events()));
         message.addAllScrubs(ProtoScrubCodec.toMessages(state.jobs().scrubs()));
         message.addAllDrainingDevices(ProtoDeviceCodec.drainingDevices(state));
         message.addAllRdmaPortals(ProtoPortalCodec.rdmaPortals(state));
@@ -60,7 +63,11 @@ public final class ProtoStateCodec {
         if (!Administration.isVoterCount(message.getVoters())) {
             throw new WireFormatException(message.getVoters() + " voters");
         }
-        state = state.withAdministration(state.administration().withVoters(message.getVoters()));
+        state =
+                state.withAdministration(
+                        state.administration()
+                                .withVoters(message.getVoters())
+                                .with(new EventLog(ProtoEventCodec.read(message.getEventsList()))));
         state = state.withMappingBook(ProtoMappingCodec.read(message));
         state = state.withProjects(ProtoProjectCodec.read(message));
         state = state.withBackups(ProtoBackupCodec.read(message, state));

@@ -15,6 +15,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.MappingMode;
@@ -131,6 +132,11 @@ class ProtoCodecTest {
                             new ExternalBase.OfNbd("nbd://server/disk", 512),
                             new JobStamp(new NodeId(4), 1000, true)),
                     new Command.SetVoters(5),
+                    new Command.NoteConditions(
+                            List.of(
+                                    new ClusterEvent(
+                                            "NODE_DOWN", "node/2", true, "it is down", 5, 6)),
+                            7),
                     new Command.SplitPool(1, 256),
                     new Command.SetReplicas(1, 4, 3),
                     new Command.RaiseInSyncMin(1));

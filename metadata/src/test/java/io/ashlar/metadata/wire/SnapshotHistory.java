@@ -26,9 +26,11 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.ApiToken;
+import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.Compression;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.EventLog;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.metadata.state.Hold;
 import io.ashlar.metadata.state.Mapping;
@@ -465,7 +467,10 @@ final class SnapshotHistory {
     private static Snapshot withProtobufSection(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(2));
-        state = state.withAdministration(state.administration().withVoters(3));
+        var event = new ClusterEvent("NODE_DOWN", "node/2", true, "it is down", 5, 6);
+        state =
+                state.withAdministration(
+                        state.administration().withVoters(3).with(new EventLog(List.of(event))));
         state = withSplitPool(state);
         state = withVolumeExtras(state);
         state = withModesAndProjects(state);

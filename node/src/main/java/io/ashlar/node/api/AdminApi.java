@@ -38,6 +38,7 @@ import io.ashlar.node.api.mirrors.PairingHandlers;
 import io.ashlar.node.api.mirrors.PeerHandlers;
 import io.ashlar.node.api.monitoring.CapacityHandlers;
 import io.ashlar.node.api.monitoring.DigestHandler;
+import io.ashlar.node.api.monitoring.EventRecorder;
 import io.ashlar.node.api.monitoring.HealthHandlers;
 import io.ashlar.node.api.monitoring.ScrubHandlers;
 import io.ashlar.node.api.monitoring.StatisticsHandlers;
@@ -63,7 +64,6 @@ import io.ashlar.node.mirror.PeerClients;
 import io.ashlar.node.mirror.PointReader;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,6 +95,7 @@ public final class AdminApi {
     private final Optional<Authenticator> authenticator;
     private final PeerAuthenticator peerAuthenticator;
     private final MirrorServices mirrors;
+    private final EventRecorder eventRecorder;
 
     public AdminApi(
             MetadataClient metadata,
@@ -181,6 +182,7 @@ public final class AdminApi {
         new AuditHandler(control).addRoutes(routes);
 
         new HealthHandlers(control, cluster, local).addRoutes(routes);
+        eventRecorder = new EventRecorder(control, cluster);
         capacity.addRoutes(routes);
         new StatisticsHandlers(control, local, peers).addRoutes(routes);
         new ScrubHandlers(control, cluster).addRoutes(routes);
@@ -205,7 +207,8 @@ public final class AdminApi {
         List<String> segments = List.of(path.split("/", -1));
         return routes.all().stream()
                 .filter(route ->
-                        route.method().equals(wanted) && match(route.pattern(), segments) != null)
+                        route.method().equals(wanted)
+                                && ApiPath.match(route.pattern(), segments) != null)
                 .findFirst();
     }
 
@@ -241,6 +244,10 @@ public final class AdminApi {
         return mirrors;
     }
 
+    public EventRecorder eventRecorder() {
+        return eventRecorder;
+    }
+
     /** Empty if the API is open. */
     public Optional<ApiSecurity> security() {
         return security;
@@ -271,7 +278,7 @@ public final class AdminApi {
         String method = request.method().equals("HEAD") ? "GET" : request.method();
         TreeSet<String> methods = new TreeSet<>();
         for (Route route : routes.all()) {
-            Map<String, String> parameters = match(route.pattern(), segments);
+            Map<String, String> parameters = ApiPath.match(route.pattern(), segments);
             if (parameters == null) {
                 continue;
             }
@@ -336,24 +343,5 @@ public final class AdminApi {
             }
             request.checkQuery(known);
         }
-    }
-
-    private static @org.jspecify.annotations.Nullable Map<String, String> match(
-            List<String> pattern, List<String> segments) {
-        if (pattern.size() != segments.size()) {
-            return null;
-        }
-        Map<String, String> parameters = new LinkedHashMap<>();
-        for (int i = 0; i < pattern.size(); i++) {
-            String expected = pattern.get(i);
-            String found = segments.get(i);
-            if (expected.startsWith("{")) {
-                parameters.put(
-                        expected.substring(1, expected.length() - 1), ApiPath.unescaped(found));
-            } else if (!expected.equals(found)) {
-                return null;
-            }
-        }
-        return parameters;
     }
 }

@@ -650,6 +650,7 @@ public final class NodeAssembly implements AutoCloseable {
         opened(
                 "interface",
                 ApiServer.start(api, clock, configuration.addresses().api(), connectionsMax));
+        opened("event recorder", api.eventRecorder().start());
         opened("mirror peers", api.mirrors().peers());
         opened("mirror workers", new MirrorWorkers(api.mirrors(), local).start());
         opened(

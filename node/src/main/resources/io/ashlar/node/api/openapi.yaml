@@ -87,6 +87,7 @@ paths:
       operationId: muteHealth
       tags: [cluster]
       summary: Mute a condition for a time, whether or not it is present now.
+      x-ashlar-audit: muted {code}
       x-ashlar-role: operator
       x-ashlar-verbs: [health mute]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetMute'}}}}
@@ -101,6 +102,7 @@ paths:
       operationId: unmuteHealth
       tags: [cluster]
       summary: End a mute.
+      x-ashlar-audit: unmuted {code}
       x-ashlar-role: operator
       x-ashlar-verbs: [health unmute]
       responses:
@@ -186,6 +188,17 @@ paths:
       responses:
         '200': {description: Entries, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Audit'}}}}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/events:
+    get:
+      operationId: listEvents
+      tags: [cluster]
+      summary: When health conditions began and ended, oldest first; also available without a Raft leader.
+      description: The cluster keeps 1024 events, and records none before format version 2.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [events]
+      responses:
+        '200': {description: Events, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ClusterEvent'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
   /metrics:
     get:
       operationId: showMetrics
@@ -230,6 +243,7 @@ paths:
         Refused (`in_use`) while the node holds placement groups, owns volumes, or is running. Also
         refused if no node can take over its vote. Its directories must be emptied before it can
         rejoin.
+      x-ashlar-audit: removed node {node}
       x-ashlar-role: admin
       x-ashlar-verbs: [node remove]
       responses:
@@ -246,6 +260,7 @@ paths:
         `CORDONED`: nothing new is placed on the node. `DRAINING`: the same, and a job moves its
         replicas, primaries and volumes to other nodes. `ACTIVE` ends either state, and cancels the
         job.
+      x-ashlar-audit: set node {node} to {state}
       x-ashlar-role: admin
       x-ashlar-verbs: [node cordon, node drain, node uncordon]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeState'}}}}
@@ -277,6 +292,7 @@ paths:
       description: >-
         The replacement takes over replica for replica, where the failure domains permit. Setting
         the node's state cancels the replacement.
+      x-ashlar-audit: replaced node {node} with node {by}
       x-ashlar-role: admin
       x-ashlar-verbs: [node replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceNode'}}}}
@@ -294,6 +310,7 @@ paths:
         `weight` is the node's share of the replicas, relative to other nodes' weights; 0, the
         initial value, means the capacity of its devices in GiB. An empty `failureDomain` means the
         one in the node's configuration. As few replicas as possible then move.
+      x-ashlar-audit: changed node {node}
       x-ashlar-role: admin
       x-ashlar-verbs: [node set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/NodeSettings'}}}}
@@ -313,6 +330,7 @@ paths:
         `DRAINING`: the node moves the device's replicas to its other devices, and its weight no longer
         includes the device. The drain is complete when the device has 0 `replicas`. `ACTIVE` ends it.
         Needs format version 2.
+      x-ashlar-audit: set disk {device} of node {node} to {state}
       x-ashlar-role: admin
       x-ashlar-verbs: [device drain, device uncordon]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/DeviceState'}}}}
@@ -331,6 +349,7 @@ paths:
       description: >-
         The contents of its directory are moved to the subdirectory `aside-DEVICE`. Unless forced,
         this is refused if the device holds the only up-to-date replica of a placement group.
+      x-ashlar-audit: replaced disk {device} of node {node}
       x-ashlar-role: admin
       x-ashlar-verbs: [device replace]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReplaceDevice'}}}}
@@ -358,6 +377,7 @@ paths:
       summary: Create a pool with its placement groups.
       description: >-
         Only `compression` can be changed later.
+      x-ashlar-audit: created pool {name}
       x-ashlar-role: admin
       x-ashlar-verbs: [pool create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreatePool'}}}}
@@ -383,6 +403,7 @@ paths:
       summary: Delete a pool that has no volumes, including those in the trash.
       description: >-
         409 names the first volume in the pool. The last pool cannot be deleted.
+      x-ashlar-audit: deleted pool {pool}
       x-ashlar-role: admin
       x-ashlar-verbs: [pool delete]
       responses:
@@ -399,6 +420,7 @@ paths:
         Absent settings are unchanged. Compression applies to future writes; encrypted volumes do not compress.
         Replicas are added or removed in the background. Groups are split automatically as the cluster grows, and
         cannot be merged.
+      x-ashlar-audit: changed pool {pool}
       x-ashlar-role: admin
       x-ashlar-verbs: [pool set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PoolSettings'}}}}
@@ -412,6 +434,7 @@ paths:
       operationId: limitPool
       tags: [pools]
       summary: Set QoS limits that all volumes of a pool share.
+      x-ashlar-audit: set the QoS limits of pool {pool}
       x-ashlar-role: operator
       x-ashlar-verbs: [pool qos]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Qos'}}}}
@@ -423,6 +446,7 @@ paths:
       operationId: freePool
       tags: [pools]
       summary: Remove a pool's QoS limits.
+      x-ashlar-audit: removed the QoS limits of pool {pool}
       x-ashlar-role: operator
       x-ashlar-verbs: [pool qos]
       responses:
@@ -497,6 +521,7 @@ paths:
         grows with each round of copying. Refused (`exists`) while an equivalent job is open.
         Rebuilds and rebalances also start automatically, according to the cluster's settings.
         `DRAIN` and `REBUILD` need the role admin, also to pause, resume or cancel them.
+      x-ashlar-audit: started a {kind} job
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [rebalance, scrub start, node rebuild, volume flatten, volume move-pool]
@@ -529,6 +554,7 @@ paths:
       description: >-
         Copies in progress complete, and a scrub stops at the next range. Refused (`stale`) if the
         job has ended.
+      x-ashlar-audit: paused job {job}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [job pause]
@@ -542,6 +568,7 @@ paths:
       operationId: resumeJob
       tags: [jobs]
       summary: Resume a paused job.
+      x-ashlar-audit: resumed job {job}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [job resume]
@@ -559,6 +586,7 @@ paths:
         Cancelling a drain makes its node active again. A cancelled rebuild does not restart
         automatically for the same process of the node, nor a cancelled rebalance while nodes and
         pools are unchanged.
+      x-ashlar-audit: cancelled job {job}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [job cancel]
@@ -586,6 +614,7 @@ paths:
         By default `awaySeconds` is 600, `movesPerNode` 8, `rebalance` true, `trashSeconds` a week,
         and `explicitAlua` false. A node copies to others at `copyBytesPerSecondMin` (2 MiB) while
         it is busy with host I/O, and otherwise at up to `copyBytesPerSecondMax` (4 GiB).
+      x-ashlar-audit: changed the cluster settings
       x-ashlar-role: admin
       x-ashlar-verbs: [cluster set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Settings'}}}}
@@ -612,6 +641,7 @@ paths:
       summary: Create a volume.
       description: >-
         An encrypted volume needs a cluster key on all nodes.
+      x-ashlar-audit: created volume {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume create]
@@ -647,6 +677,7 @@ paths:
         `holds_data`, `too_much` to scan, or `written` meanwhile), or unconditionally with
         `discardData`. It keeps its size if the client closes its connection before the change is
         submitted (`client_gone`).
+      x-ashlar-audit: resized volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume resize]
@@ -662,6 +693,7 @@ paths:
       description: >-
         Its mappings are removed, and its data is kept. If the trash is disabled, the volume is also
         deleted immediately. Refused while it has protected snapshots.
+      x-ashlar-audit: deleted volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume delete]
@@ -678,6 +710,7 @@ paths:
       description: >-
         From the response on, all acknowledged writes, past and future, are on stable storage. The
         volume cannot return to `replicated`, because hosts would not know that they must flush.
+      x-ashlar-audit: changed volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume set]
@@ -692,6 +725,7 @@ paths:
       operationId: renameVolume
       tags: [volumes]
       summary: Rename a volume; hosts are not affected.
+      x-ashlar-audit: renamed volume {volume} to {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume rename]
@@ -708,6 +742,7 @@ paths:
       summary: Set and remove a volume's labels.
       description: >-
         A volume can have at most 32 labels.
+      x-ashlar-audit: labelled volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume label]
@@ -750,6 +785,7 @@ paths:
       operationId: purgeVolume
       tags: [volumes]
       summary: Permanently delete a volume in the trash.
+      x-ashlar-audit: purged volume {volume} from the trash
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume purge]
@@ -767,6 +803,7 @@ paths:
         Its mappings (to any host, to hosts or to groups) are restored with the same LUN, where that
         is free. Other mappings must be recreated; so must all of them, if there were more than
         1024.
+      x-ashlar-audit: restored volume {volume} from the trash
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume restore]
@@ -783,6 +820,7 @@ paths:
       summary: Remove all registrations and the reservation, regardless of the holder.
       description: >-
         Registrants get a unit attention (2A/03).
+      x-ashlar-audit: cleared the reservations of volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume clear-reservations]
@@ -799,6 +837,7 @@ paths:
       description: >-
         The volume's `writeProtectedBy` names the initiator port that set it (SWP in the SCSI
         control mode page). All hosts get a unit attention (2A/01).
+      x-ashlar-audit: cleared the write protection of volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume clear-protection]
@@ -814,6 +853,7 @@ paths:
       summary: Map a volume to every host, known or not.
       description: >-
         It must not be mapped to any individual host.
+      x-ashlar-audit: mapped volume {volume} to any host
       x-ashlar-role: operator
       x-ashlar-verbs: [volume map]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MapVolume'}}}}
@@ -825,6 +865,7 @@ paths:
       operationId: unmapVolumeFromEveryHost
       tags: [hosts]
       summary: Remove a volume's any-host mapping, so that it can be mapped to individual hosts.
+      x-ashlar-audit: unmapped volume {volume} from any host
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
@@ -843,6 +884,7 @@ paths:
         `already_owner`, `move_in_progress`, `not_active` (cordoned), `node_silent`, `not_ready`,
         `not_drained`, `rejected`, `given_up`, `overtaken`. In every case the volume still has an
         owner that serves it.
+      x-ashlar-audit: moved volume {volume} to node {node}
       x-ashlar-role: operator
       x-ashlar-verbs: [volume move]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/MoveVolume'}}}}
@@ -903,6 +945,7 @@ paths:
       summary: Set a volume's QoS limits.
       description: >-
         Omitted values are unlimited. The limits take effect immediately.
+      x-ashlar-audit: set the QoS limits of volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume qos]
@@ -915,6 +958,7 @@ paths:
       operationId: freeVolume
       tags: [volumes]
       summary: Remove a volume's QoS limits.
+      x-ashlar-audit: removed the QoS limits of volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume qos]
@@ -981,6 +1025,7 @@ paths:
         If the snapshots contain a write, they contain every write to any of the volumes that was
         acknowledged before it was sent. Hosts see a short pause and no error. After
         `unknown_outcome`, check whether the snapshots exist.
+      x-ashlar-audit: took snapshot {name} of {volumes}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot create, volume export]
@@ -1013,6 +1058,7 @@ paths:
         keeps the newest `keep` of them; snapshots that are renamed or protected, or have clones,
         are not deleted. After a period without a leader, only the most recent missed snapshot is
         taken. With `dryRun`, `surplus` shows how many a smaller `keep` would delete.
+      x-ashlar-audit: set snapshot schedule {schedule}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot schedule set]
@@ -1025,6 +1071,7 @@ paths:
       operationId: deleteSchedule
       tags: [snapshots]
       summary: Delete a schedule; its snapshots are kept.
+      x-ashlar-audit: deleted snapshot schedule {schedule}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot schedule delete]
@@ -1052,6 +1099,7 @@ paths:
       description: >-
         The repository is created if its location has none; otherwise the key must match. Its
         secrets are encrypted with the cluster key, and never returned.
+      x-ashlar-audit: set backup repository {repository}
       x-ashlar-role: admin
       x-ashlar-verbs: [backup repository add]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetBackupRepository'}}}}
@@ -1063,6 +1111,7 @@ paths:
       operationId: removeBackupRepository
       tags: [backups]
       summary: Remove a repository that is not in use; its backups are kept.
+      x-ashlar-audit: removed backup repository {repository}
       x-ashlar-role: admin
       x-ashlar-verbs: [backup repository remove]
       responses:
@@ -1131,6 +1180,7 @@ paths:
       description: >-
         A new policy, or one with another repository, begins a series with a full backup at once.
         Retention applies after each successful backup.
+      x-ashlar-audit: set backup policy {policy}
       x-ashlar-role: operator
       x-ashlar-verbs: [backup policy set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/SetBackupPolicy'}}}}
@@ -1142,6 +1192,7 @@ paths:
       operationId: deleteBackupPolicy
       tags: [backups]
       summary: Delete a policy; its backups are kept.
+      x-ashlar-audit: deleted backup policy {policy}
       x-ashlar-role: operator
       x-ashlar-verbs: [backup policy delete]
       responses:
@@ -1157,6 +1208,7 @@ paths:
       description: >-
         It is complete when `isRequested` is false, and `task` is absent or a verification. A failed
         task is retried at once.
+      x-ashlar-audit: requested a backup by policy {policy}
       x-ashlar-role: operator
       x-ashlar-verbs: [backup run]
       responses:
@@ -1171,6 +1223,7 @@ paths:
       summary: Request a verification of all of a policy's backups.
       description: >-
         It is complete when `isVerifying` is false; `damaged` then has the result.
+      x-ashlar-audit: requested a verification of policy {policy}
       x-ashlar-role: operator
       x-ashlar-verbs: [backup verify]
       responses:
@@ -1195,6 +1248,7 @@ paths:
       description: >-
         They can be used at once, and a job of kind FLATTEN fills each. Until it ends, snapshots,
         clones, shrinking, formatting and pool moves are refused.
+      x-ashlar-audit: restored backup {backup} from {repository}
       x-ashlar-role: operator
       x-ashlar-verbs: [backup restore]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/RestoreBackup'}}}}
@@ -1207,6 +1261,7 @@ paths:
       operationId: importLive
       tags: [backups]
       summary: Create a volume from a read-only NBD export, like a restore.
+      x-ashlar-audit: began a live import of volume {name}
       x-ashlar-role: admin
       x-ashlar-verbs: [volume live-import]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/LiveImport'}}}}
@@ -1230,6 +1285,7 @@ paths:
       operationId: changeSnapshot
       tags: [snapshots]
       summary: Rename, protect or unprotect a snapshot.
+      x-ashlar-audit: changed snapshot {volume}@{snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot rename, snapshot protect, snapshot unprotect]
@@ -1245,6 +1301,7 @@ paths:
       description: >-
         Refused (`in_use`) if it is protected or, without `defer`, if a clone depends on it. Its
         space is reclaimed in the background.
+      x-ashlar-audit: deleted snapshot {volume}@{snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot delete, volume export]
@@ -1295,6 +1352,7 @@ paths:
       description: >-
         A node writes one audit entry for the reads with the same caller, snapshot and `export`, and
         another after a pause of 10 minutes.
+      x-ashlar-audit: exported snapshot {volume}@{snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume export]
@@ -1317,6 +1375,7 @@ paths:
       operationId: labelSnapshot
       tags: [snapshots]
       summary: Set and remove labels of a snapshot.
+      x-ashlar-audit: labelled snapshot {volume}@{snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot label]
@@ -1333,6 +1392,7 @@ paths:
       summary: Create a volume as a clone of a volume as it is now.
       description: >-
         The clone is crash-consistent, and no snapshot is left. The source's hosts see a short pause.
+      x-ashlar-audit: cloned volume {volume} as {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume clone]
@@ -1350,6 +1410,7 @@ paths:
       summary: Roll a volume back to a snapshot; its previous contents are kept in a new snapshot, or discarded.
       description: >-
         Hosts are not notified: unmount the volume first.
+      x-ashlar-audit: rolled volume {volume} back to {snapshot}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [snapshot rollback]
@@ -1370,6 +1431,7 @@ paths:
         After a rollback, the newest snapshot is the one that the volume was rolled back to, not the
         one with its previous contents. Refused (`cannot_tell`, 409) if that is unknown, for example
         after a host has formatted the volume; then choose a snapshot explicitly.
+      x-ashlar-audit: rewound volume {volume} to {to}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume rewind]
@@ -1384,6 +1446,7 @@ paths:
       operationId: cloneVolume
       tags: [snapshots]
       summary: Create a volume as a clone of a snapshot.
+      x-ashlar-audit: cloned {volume}@{snapshot} as {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume clone]
@@ -1404,6 +1467,7 @@ paths:
         import ends. Repeat the request with resume until the import is ready.
       description: >-
         docs/export-format.md describes the stream.
+      x-ashlar-audit: began an import into volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
@@ -1418,6 +1482,7 @@ paths:
       summary: >-
         Cancel an import. The volume reverts to its previous contents, or is deleted if it was
         created for the import.
+      x-ashlar-audit: cancelled the import into volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
@@ -1467,6 +1532,7 @@ paths:
       summary: Finish an import whose stream was complete and valid. Its data becomes visible.
       description: >-
         Takes a snapshot if `snapshot` and `id` are given.
+      x-ashlar-audit: finished the import into volume {volume}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume import]
@@ -1492,6 +1558,7 @@ paths:
       operationId: createHost
       tags: [hosts]
       summary: Create a host.
+      x-ashlar-audit: added host {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host create]
@@ -1516,6 +1583,7 @@ paths:
       operationId: deleteHost
       tags: [hosts]
       summary: Delete a host that has no mappings, and its secrets.
+      x-ashlar-audit: deleted host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host delete]
@@ -1533,6 +1601,7 @@ paths:
         Secrets are 12 to 128 printable ASCII characters without spaces, and the two must differ.
         They are never returned or logged. They apply to new logins; established sessions are not
         affected.
+      x-ashlar-audit: set the CHAP secret of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host chap]
@@ -1545,6 +1614,7 @@ paths:
       operationId: removeChap
       tags: [hosts]
       summary: Turn off CHAP authentication for a host.
+      x-ashlar-audit: removed the CHAP secret of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host chap]
@@ -1561,6 +1631,7 @@ paths:
       description: >-
         The keys are in the DHHC-1 format, and the two must differ.
         Keys are never returned or logged. Established connections are not affected.
+      x-ashlar-audit: set the DH-HMAC-CHAP key of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host dhchap]
@@ -1573,6 +1644,7 @@ paths:
       operationId: removeDhchap
       tags: [hosts]
       summary: Remove a host's DH-HMAC-CHAP keys.
+      x-ashlar-audit: removed the DH-HMAC-CHAP key of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host dhchap]
@@ -1589,6 +1661,7 @@ paths:
       description: >-
         The key is in the NVMeTLSkey-1 interchange format.
         Keys are never returned or logged. Established connections are not affected.
+      x-ashlar-audit: set the TLS key of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host tls]
@@ -1601,6 +1674,7 @@ paths:
       operationId: removeTls
       tags: [hosts]
       summary: Remove a host's TLS key.
+      x-ashlar-audit: removed the TLS key of host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host tls]
@@ -1619,6 +1693,7 @@ paths:
       description: >-
         With this NQN the host sees the volumes that are mapped to it. A host can have up to 16
         NQNs.
+      x-ashlar-audit: added NQN {nqn} to host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host nqn]
@@ -1630,6 +1705,7 @@ paths:
       operationId: removeNqn
       tags: [hosts]
       summary: Remove an NQN; its connections are closed.
+      x-ashlar-audit: removed NQN {nqn} from host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host nqn]
@@ -1654,6 +1730,7 @@ paths:
       summary: Activate the newest format version. Nodes cannot be downgraded afterwards.
       description: >-
         `format_version` names the nodes that do not support it.
+      x-ashlar-audit: finalized the upgrade
       x-ashlar-role: admin
       x-ashlar-verbs: [upgrade finalize]
       responses:
@@ -1679,6 +1756,7 @@ paths:
         have.
       description: >-
         `key_missing` names a node that lacks it.
+      x-ashlar-audit: rotated the cluster key
       x-ashlar-role: admin
       x-ashlar-verbs: [key rotate]
       responses:
@@ -1757,6 +1835,7 @@ paths:
       summary: Take all access from a host, and keep its mappings.
       description: >-
         Answers when none of the host's I/O can take effect any more, or fails with not_fenced.
+      x-ashlar-audit: fenced host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host fence]
@@ -1768,6 +1847,7 @@ paths:
       operationId: unfenceHost
       tags: [hosts]
       summary: Give a fenced host access to its volumes again.
+      x-ashlar-audit: unfenced host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host unfence]
@@ -1784,6 +1864,7 @@ paths:
       description: >-
         Here and for groups and every host, `VOLUME@SNAPSHOT` maps a snapshot, read-only. A repeat
         succeeds if `readOnly` and `exclusive` are the same, and fails with exists otherwise.
+      x-ashlar-audit: mapped volume {volume} to host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume map]
@@ -1799,6 +1880,7 @@ paths:
       description: >-
         Answers when none of the host's I/O can take effect any more, or fails with not_fenced.
         A mapping that comes from a group must be removed from the group instead.
+      x-ashlar-audit: unmapped volume {volume} from host {host}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
@@ -1825,6 +1907,7 @@ paths:
       summary: Create a host group.
       description: >-
         All hosts of a group see its volumes under the same LUNs.
+      x-ashlar-audit: created host group {name}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host-group create]
@@ -1849,6 +1932,7 @@ paths:
       operationId: deleteHostGroup
       tags: [hosts]
       summary: Delete a group that has no mappings; its hosts are kept.
+      x-ashlar-audit: deleted host group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host-group delete]
@@ -1865,6 +1949,7 @@ paths:
       description: >-
         Refused if the host already uses one of the group's LUNs, or has another mapping of one of
         its volumes. A group can have at most 256 hosts.
+      x-ashlar-audit: added host {host} to group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host-group add]
@@ -1876,6 +1961,7 @@ paths:
       operationId: leaveHostGroup
       tags: [hosts]
       summary: Remove a host from a group.
+      x-ashlar-audit: removed host {host} from group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [host-group remove]
@@ -1889,6 +1975,7 @@ paths:
       operationId: mapVolumeToGroup
       tags: [hosts]
       summary: Map a volume to all hosts of a group.
+      x-ashlar-audit: mapped volume {volume} to host group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume map]
@@ -1901,6 +1988,7 @@ paths:
       operationId: unmapVolumeFromGroup
       tags: [hosts]
       summary: Unmap a volume from a group.
+      x-ashlar-audit: unmapped volume {volume} from host group {group}
       x-ashlar-role: operator
       x-ashlar-projects: true
       x-ashlar-verbs: [volume unmap]
@@ -1947,6 +2035,7 @@ paths:
       operationId: releaseVolumes
       tags: [recovery]
       summary: Let hosts use volumes that a recovery holds.
+      x-ashlar-audit: released volumes from the recovery
       x-ashlar-role: admin
       x-ashlar-verbs: [recovery release]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/ReleaseVolumes'}}}}
@@ -1959,6 +2048,7 @@ paths:
       operationId: finishRecovery
       tags: [recovery]
       summary: End a recovery; chunks that belong to no volume or snapshot are deleted.
+      x-ashlar-audit: finished the recovery
       x-ashlar-role: admin
       x-ashlar-verbs: [recovery finish]
       responses:
@@ -1983,6 +2073,7 @@ paths:
       summary: Create a project.
       description: >-
         Succeeds if the project exists with the same quotas.
+      x-ashlar-audit: created project {name}
       x-ashlar-role: admin
       x-ashlar-verbs: [project create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateProject'}}}}
@@ -2006,6 +2097,7 @@ paths:
       operationId: deleteProject
       tags: [projects]
       summary: Delete a project that has nothing in it.
+      x-ashlar-audit: deleted project {project}
       x-ashlar-role: admin
       x-ashlar-verbs: [project delete]
       responses:
@@ -2018,6 +2110,7 @@ paths:
       operationId: setQuotas
       tags: [projects]
       summary: Replace the quotas of a project.
+      x-ashlar-audit: set the quotas of project {project}
       x-ashlar-role: admin
       x-ashlar-verbs: [project set]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Quotas'}}}}
@@ -2031,6 +2124,7 @@ paths:
       operationId: addHostToProject
       tags: [projects]
       summary: Put an existing host into a project; its mappings are kept.
+      x-ashlar-audit: added host {host} to project {project}
       x-ashlar-role: admin
       x-ashlar-verbs: [project add-host]
       responses:
@@ -2041,6 +2135,7 @@ paths:
       operationId: removeHostFromProject
       tags: [projects]
       summary: Take a host out of a project; its mappings are kept.
+      x-ashlar-audit: removed host {host} from project {project}
       x-ashlar-role: admin
       x-ashlar-verbs: [project remove-host]
       responses:
@@ -2065,6 +2160,7 @@ paths:
       description: >-
         The cluster stores only the secret's hash, so a repeat with the same `Idempotency-Key` cannot
         return the secret, and fails with `done_before`.
+      x-ashlar-audit: created {role} token {name}
       x-ashlar-role: admin
       x-ashlar-verbs: [token create]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateToken'}}}}
@@ -2084,6 +2180,7 @@ paths:
       description: >-
         This includes what those tokens created in turn. The caller's own token and its descendants
         are kept. Join tokens always end with their creator.
+      x-ashlar-audit: revoked token {token}
       x-ashlar-role: admin
       x-ashlar-verbs: [token revoke]
       responses:
@@ -2106,6 +2203,7 @@ paths:
       description: >-
         Only the node that issued the token accepts it, until that node restarts. It expires no later
         than the caller's token. Without a leader, only a node's local token can create one.
+      x-ashlar-audit: created a join token
       x-ashlar-role: admin
       x-ashlar-verbs: [node token]
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/CreateJoinToken'}}}}
@@ -2120,6 +2218,7 @@ paths:
       summary: Revoke a join token.
       description: >-
         The request is forwarded to the node that issued the token. Needs no leader.
+      x-ashlar-audit: revoked join token {id}
       x-ashlar-role: admin
       x-ashlar-verbs: [token revoke-join]
       responses:
@@ -2151,6 +2250,7 @@ paths:
       summary: Exchange a join token for a node's credentials.
       description: >-
         For `ashlar node join` and `ashlar node enroll`. A request that fails does not use up the token.
+      x-ashlar-audit: joined as node {node}
       x-ashlar-role: join
       x-ashlar-verbs: []
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/Join'}}}}
@@ -2177,6 +2277,7 @@ paths:
       operationId: addMirrorPeer
       tags: [mirrors]
       summary: Pair with the cluster that has made an invitation.
+      x-ashlar-audit: paired with mirror peer {peer}
       x-ashlar-role: admin
       x-ashlar-verbs: [mirror peer add]
       parameters:
@@ -2189,6 +2290,7 @@ paths:
       operationId: changeMirrorPeer
       tags: [mirrors]
       summary: Change a peer's addresses.
+      x-ashlar-audit: changed mirror peer {peer}
       x-ashlar-role: admin
       x-ashlar-verbs: [mirror peer set]
       parameters:
@@ -2202,6 +2304,7 @@ paths:
       operationId: removeMirrorPeer
       tags: [mirrors]
       summary: Revoke a peer's token.
+      x-ashlar-audit: removed mirror peer {peer}
       x-ashlar-role: admin
       x-ashlar-verbs: [mirror peer remove]
       parameters:
@@ -2218,6 +2321,7 @@ paths:
       operationId: inviteMirrorPeer
       tags: [mirrors]
       summary: Invite a cluster, or replace a peer's token. Valid once, for a day.
+      x-ashlar-audit: invited mirror peer {peer}
       x-ashlar-role: admin
       x-ashlar-verbs: [mirror peer invite]
       parameters:
@@ -2255,6 +2359,7 @@ paths:
       operationId: setMirror
       tags: [mirrors]
       summary: Create a mirror of which this cluster is the source, or change a mirror.
+      x-ashlar-audit: set mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror set, mirror pause, mirror resume]
       parameters:
@@ -2268,6 +2373,7 @@ paths:
       operationId: deleteMirror
       tags: [mirrors]
       summary: Delete this cluster's side of a mirror; its volumes are kept.
+      x-ashlar-audit: deleted mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror delete]
       parameters:
@@ -2284,6 +2390,7 @@ paths:
       operationId: syncMirror
       tags: [mirrors]
       summary: Take a point now. It has arrived when it has left `pendingPoints`.
+      x-ashlar-audit: requested a sync of mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror sync]
       parameters:
@@ -2299,6 +2406,7 @@ paths:
       operationId: failOverMirror
       tags: [mirrors]
       summary: On the source, start a planned failover. It is complete when the role is `destination`.
+      x-ashlar-audit: began a failover of mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror failover]
       parameters:
@@ -2314,6 +2422,7 @@ paths:
       operationId: promoteMirror
       tags: [mirrors]
       summary: Become the source at the newest complete point, without the peer.
+      x-ashlar-audit: promoted mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror promote]
       parameters:
@@ -2330,6 +2439,7 @@ paths:
       operationId: resyncMirror
       tags: [mirrors]
       summary: After a split brain or a mismatch, keep the contents as snapshots and follow the peer.
+      x-ashlar-audit: began a resync of mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror resync]
       parameters:
@@ -2345,6 +2455,7 @@ paths:
       operationId: rehearseMirror
       tags: [mirrors]
       summary: Clone all volumes from the newest point.
+      x-ashlar-audit: rehearsed mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror rehearse]
       parameters:
@@ -2361,6 +2472,7 @@ paths:
       operationId: verifyMirror
       tags: [mirrors]
       summary: On the destination, start to compare all data with the source.
+      x-ashlar-audit: began a verification of mirror {mirror}
       x-ashlar-role: operator
       x-ashlar-verbs: [mirror verify]
       parameters:
@@ -2374,6 +2486,7 @@ paths:
       operationId: pairPeer
       tags: [peer]
       summary: Use an invitation.
+      x-ashlar-audit: accepted a mirror invitation
       x-ashlar-role: peer
       x-ashlar-verbs: []
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PeerPairing'}}}}
@@ -2396,6 +2509,7 @@ paths:
       operationId: offerMirror
       tags: [peer]
       summary: Create the destination of a mirror, unless it exists.
+      x-ashlar-audit: created the destination of mirror {mirror}
       x-ashlar-role: peer
       x-ashlar-verbs: []
       requestBody: {required: true, content: {application/json: {schema: {$ref: '#/components/schemas/PeerOffer'}}}}
@@ -2590,6 +2704,17 @@ components:
         action: {type: string, description: Method and path}
         detail: {type: [string, 'null'], description: 'Query and body, without secrets'}
         token: {type: [string, 'null'], description: Name of the token that authenticated the request}
+        summary: {type: [string, 'null'], description: The change in words; its wording may change}
+    ClusterEvent:
+      type: object
+      required: [code, severity, subject, message, began]
+      properties:
+        code: {type: string, description: Of the health condition}
+        severity: {type: string, enum: [WARNING, CRITICAL]}
+        subject: {type: string}
+        message: {type: string, description: As the condition was first reported}
+        began: {type: string, format: date-time}
+        ended: {type: [string, 'null'], format: date-time, description: Absent while it lasts}
     Health:
       type: string
       enum: [HEALTHY, DEGRADED, UNAVAILABLE]
@@ -3275,6 +3400,7 @@ components:
         writeProtectedBy: {type: [string, 'null'], description: Initiator port of the host that write-protected the volume; absent if none did}
         usedBytes: {type: [integer, 'null'], format: int64, description: Upper bound of the allocated space; absent unless it was computed}
         origin: {type: [string, 'null'], format: uuid, description: 'For a clone: the id of its snapshot, or the identity of its volume. Absent if it was made before format version 2'}
+        wwn: {type: [string, 'null'], description: 'The NAA identifier that SCSI hosts see, as 32 hexadecimal digits'}
     Snapshot:
       type: object
       required: [volume, name, id, bytes, created, isProtected, clones]

@@ -470,11 +470,6 @@ public class ApiFixture {
         return Json.MAPPER.treeToValue(json, NodeSchemas.Local.class);
     }
 
-    void finalizeUpgrade() {
-        run(Build.CURRENT, 1, 2, 3);
-        metadata.apply(new Command.FinalizeUpgrade(2));
-    }
-
     /** Has the nodes register with this build. */
     void run(Build build, int... nodes) {
         for (int node : nodes) {

@@ -353,6 +353,7 @@ final class EveryVerbIT {
         assertThat(verbs.run("audit").toString())
                 .contains("/v1/volumes", System.getProperty("user.name"))
                 .doesNotContain("correct-horse-1");
+        assertThat(verbs.run("events").isArray()).isTrue();
         verbs.run("cluster show");
         verbs.run("cluster set", "--trash", "1d");
         verbs.run("snapshot schedule set", "often", "once", "--every", "1min", "--keep", "1");

@@ -43,6 +43,7 @@ public final class AuditHandler {
                 entry.node().value(),
                 entry.action(),
                 entry.detail().isEmpty() ? null : entry.detail(),
-                entry.token().isEmpty() ? null : entry.token());
+                entry.token().isEmpty() ? null : entry.token(),
+                AuditSummary.of(entry.action(), entry.detail()));
     }
 }

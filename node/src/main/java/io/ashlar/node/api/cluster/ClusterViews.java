@@ -5,6 +5,7 @@ import io.ashlar.api.ClusterSchemas.Health;
 import io.ashlar.api.HostSchemas;
 import io.ashlar.api.NodeSchemas;
 import io.ashlar.api.VolumeSchemas;
+import io.ashlar.common.Naa;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.crypt.SealedNvmeKeys;
@@ -28,6 +29,7 @@ import io.ashlar.node.api.volumes.ReservationViews;
 import io.ashlar.node.api.volumes.VolumeHandlers;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -279,7 +281,8 @@ public final class ClusterViews {
                         : null,
                 ReservationViews.protector(volume.reservations().protection()),
                 null,
-                volume.traits().origin().orElse(null));
+                volume.traits().origin().orElse(null),
+                HexFormat.of().formatHex(Naa.of(volume.identity())));
     }
 
     private boolean isNoView(VolumeRecord volume) {

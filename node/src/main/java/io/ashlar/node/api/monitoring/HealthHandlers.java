@@ -2,6 +2,7 @@ package io.ashlar.node.api.monitoring;
 
 import io.ashlar.api.HealthSchemas;
 import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.state.ClusterEvent;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HealthMute;
 import io.ashlar.node.api.ApiException;
@@ -18,16 +19,19 @@ import io.ashlar.node.health.HealthChecks;
 import io.ashlar.node.health.HealthCode;
 import io.ashlar.node.health.MirrorMetrics;
 import io.ashlar.node.health.ProjectMetrics;
+import io.ashlar.node.health.Severity;
 import io.ashlar.node.health.Subjects;
 import io.ashlar.node.metrics.VolumeMetrics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Health conditions, their mutes, and metrics. Reads work without a leader. */
+/** Health conditions, their history and mutes, and metrics. Reads work without a leader. */
 public final class HealthHandlers {
     private static final Duration MUTE_MAX = Duration.ofDays(365);
 
@@ -54,11 +58,32 @@ public final class HealthHandlers {
                     unmute(p.get("code"), r.query("subject"));
                     return ApiResponse.empty();
                 });
+        routes.get("/v1/events", (r, p) -> ApiResponse.ok(events()));
         routes.get("/metrics", (r, p) -> metrics());
     }
 
     HealthSchemas.HealthReport report() {
         return HealthChecks.report(cluster.survey(control.newestKnown()));
+    }
+
+    private List<HealthSchemas.ClusterEvent> events() {
+        return control.newestKnown().administration().eventLog().events().stream()
+                .map(HealthHandlers::view)
+                .toList();
+    }
+
+    private static HealthSchemas.ClusterEvent view(ClusterEvent event) {
+        return new HealthSchemas.ClusterEvent(
+                event.code(),
+                (event.isCritical() ? Severity.CRITICAL : Severity.WARNING).name(),
+                event.subject(),
+                event.message(),
+                time(event.beganMillis()),
+                event.isOpen() ? null : time(event.endedMillis()));
+    }
+
+    private static String time(long millis) {
+        return Instant.ofEpochSecond(millis / 1000).toString();
     }
 
     /** Scrapes are frequent, so they do not ask the leader whether the view is current. */
