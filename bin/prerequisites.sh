@@ -12,8 +12,10 @@ PACKAGES=(libiscsi-bin qemu-utils qemu-block-extra fio e2fsprogs gcc libc6-dev
 # run by name and has the package's tag.
 declare -A SUITE_PACKAGES=(
     [lint]="npm libperl-critic-perl flake8 mypy yamllint"
+    [backup]="jq"
+    [console]="chromium-driver"
     [integrations]="libio-socket-ssl-perl libjson-perl"
-    [interfaces]="chromium-driver prometheus"
+    [interfaces]="prometheus"
 )
 
 # Packages that would start a service of the same name. Tests start their own servers.

@@ -1,29 +1,44 @@
 // The console's entry point: shows the login, or the page that the URL names.
 
 /** @import { Section } from "./core/router.js" */
-import { closeForms } from "./components/form.js";
+import { closeDialogs } from "./components/dialog.js";
 import { shell } from "./components/shell.js";
 import { errorNotice } from "./components/widgets.js";
 import { mount, update } from "./core/rendering.js";
 import { Route } from "./core/router.js";
 import { login, resume } from "./core/session.js";
+import { accessPage } from "./pages/access.js";
 import { auditPage } from "./pages/audit.js";
+import { backupsPage } from "./pages/backups.js";
+import { hostPage } from "./pages/host.js";
 import { hostsPage } from "./pages/hosts.js";
 import { jobsPage } from "./pages/jobs.js";
 import { loginPage } from "./pages/login.js";
+import { mirrorPage } from "./pages/mirror.js";
+import { mirrorsPage } from "./pages/mirrors.js";
 import { nodesPage } from "./pages/nodes.js";
 import { overviewPage } from "./pages/overview.js";
+import { poolsPage } from "./pages/pools.js";
+import { repositoryPage } from "./pages/repository.js";
+import { schedulesPage } from "./pages/schedules.js";
+import { trashPage } from "./pages/trash.js";
 import { volumePage } from "./pages/volume.js";
 import { volumesPage } from "./pages/volumes.js";
 
 /** @type {Section[]} */
 const SECTIONS = [
   { id: "overview", title: "Overview", page: overviewPage },
+  { id: "volumes", title: "Volumes", page: volumesPage, detail: volumePage, isForProjects: true },
+  { id: "hosts", title: "Hosts", page: hostsPage, detail: hostPage, isForProjects: true },
+  { id: "schedules", title: "Schedules", page: schedulesPage, isForProjects: true },
+  { id: "backups", title: "Backups", page: backupsPage, detail: repositoryPage },
+  { id: "mirrors", title: "Mirrors", page: mirrorsPage, detail: mirrorPage },
+  { id: "trash", title: "Trash", page: trashPage, isForProjects: true },
   { id: "nodes", title: "Nodes", page: nodesPage },
-  { id: "volumes", title: "Volumes", page: volumesPage, detail: volumePage },
-  { id: "hosts", title: "Hosts", page: hostsPage },
-  { id: "jobs", title: "Jobs", page: jobsPage },
-  { id: "audit", title: "Audit log", page: auditPage },
+  { id: "pools", title: "Pools", page: poolsPage },
+  { id: "jobs", title: "Jobs", page: jobsPage, isForProjects: true },
+  { id: "access", title: "Access", page: accessPage, isForProjects: true },
+  { id: "audit", title: "Audit log", page: auditPage, isForProjects: true },
 ];
 
 /** @type {Route | undefined} */
@@ -34,15 +49,16 @@ function view() {
   if (route && (route.session !== session || route.fragment !== location.hash)) {
     route.close();
     route = undefined;
-    closeForms();
+    closeDialogs();
   }
   if (!session) {
     document.title = "Log in · Ashlar";
     return loginPage();
   }
-  route ??= new Route(SECTIONS, session, errorNotice);
+  const sections = SECTIONS.filter((section) => section.isForProjects || !session.identity.project);
+  route ??= new Route(sections, session, errorNotice);
   document.title = `${route.section.title} · Ashlar`;
-  return shell(SECTIONS, route);
+  return shell(sections, route);
 }
 
 addEventListener("hashchange", () => {

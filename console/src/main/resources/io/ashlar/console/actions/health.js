@@ -1,7 +1,8 @@
 // Forms that mute and unmute health conditions.
 
 /** @import { Condition, Mute } from "contract" */
-import { checkboxField, openForm, selectField } from "../components/form.js";
+import { checkboxField, selectField } from "../components/fields.js";
+import { openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { sentence } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";

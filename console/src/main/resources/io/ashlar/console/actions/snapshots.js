@@ -1,7 +1,9 @@
-// Forms that create, clone and delete snapshots.
+// Forms that create, clone, restore and delete snapshots.
 
 /** @import { CloneVolume, CreateSnapshot, Snapshot } from "contract" */
-import { openForm, selectField, textField } from "../components/form.js";
+import { connectedHostsNotice } from "../components/connected.js";
+import { selectField, textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
 import { path } from "../core/api.js";
 import { time } from "../core/format.js";
 import { html } from "../core/libraries.js";
@@ -57,5 +59,19 @@ export function deleteSnapshot({ volume, name, created }) {
     isDestructive: true,
     change: () => ({ method: "DELETE", url: path`/v1/volumes/${volume}/snapshots/${name}` }),
     confirmation: () => `Deleted snapshot ${volume}@${name}.`,
+  });
+}
+
+/** @param {Snapshot} snapshot */
+export async function rollBack({ volume, name, created }) {
+  const hosts = await connectedHostsNotice([volume], "A mounted file system would be corrupted. Unmount it first.");
+  openConfirmation({
+    verb: "Roll back",
+    subject: `${volume} to ${name}`,
+    effect: html`${hosts}<p>The volume returns to its state of ${time(created)}. A new snapshot keeps its present contents.</p>`,
+    typedName: volume,
+    isDestructive: true,
+    change: { method: "POST", url: path`/v1/volumes/${volume}/snapshots/${name}/rollback`, body: {} },
+    done: "Rolled back",
   });
 }

@@ -1,9 +1,11 @@
-// Forms that create, resize and delete volumes.
+// Forms that create, resize, delete and restore volumes.
 
-/** @import { CreateVolume, Pool, ResizeVolume, Volume } from "contract" */
-import { checkboxField, openForm, selectField, textField } from "../components/form.js";
-import { ApiError, path } from "../core/api.js";
-import { count, exactBytes } from "../core/format.js";
+/** @import { CreateVolume, Pool, ResizeVolume, RestoreVolume, Settings, TrashedVolume, Volume } from "contract" */
+import { connectedHostsNotice } from "../components/connected.js";
+import { checkboxField, selectField, textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { path, request } from "../core/api.js";
+import { count, duration, exactBytes, time } from "../core/format.js";
 import { html } from "../core/libraries.js";
 import { volumeLink } from "../core/router.js";
 
@@ -48,23 +50,48 @@ export function resizeVolume({ name, bytes }) {
 }
 
 /** @param {Volume} volume */
-export function deleteVolume({ name }) {
+export async function deleteVolume({ name }) {
+  /** @type {Settings} */
+  const { trashSeconds } = await request("GET", "/v1/settings");
+  const fate = trashSeconds
+    ? `The volume can be restored from the trash for ${duration(trashSeconds)}.`
+    : "The trash is disabled, so the volume's data is lost at once.";
+  const hosts = await connectedHostsNotice([name], "The next read or write there will fail. Detach the volume first.");
+  openConfirmation({
+    verb: "Delete",
+    subject: `volume ${name}`,
+    effect: html`${hosts}<p>${fate}</p>`,
+    typedName: name,
+    change: { method: "DELETE", url: path`/v1/volumes/${name}` },
+    done: "Deleted",
+    next: "#/volumes",
+  });
+}
+
+/** @param {TrashedVolume} volume */
+export function restoreVolume({ id, name: formerName }) {
   openForm({
-    title: `Delete ${name}`,
-    content: html`<p>
-        If the cluster has a trash, the volume can be restored from it until it expires. Otherwise its data is lost at
-        once.
-      </p>
-      ${textField("Type the volume's name to confirm", "typed")}`,
-    submit: "Delete",
-    isDestructive: true,
-    change: ({ typed }) => {
-      if (typed !== name) {
-        throw new ApiError("invalid", "that is not the volume's name", `type ${name}`);
-      }
-      return { method: "DELETE", url: path`/v1/volumes/${name}` };
-    },
-    confirmation: () => `Deleted volume ${name}.`,
-    next: () => "#/volumes",
+    title: `Restore ${formerName}`,
+    content: textField("Name", "name", { value: formerName, hint: "Its hosts get access again." }),
+    submit: "Restore",
+    change: ({ name }) => ({
+      method: "POST",
+      url: path`/v1/trash/id:${id}/restore`,
+      body: /** @satisfies {RestoreVolume} */ ({ name }),
+    }),
+    confirmation: ({ name }) => `Restored volume ${name}.`,
+    next: ({ name }) => volumeLink(name),
+  });
+}
+
+/** @param {TrashedVolume} volume */
+export function purgeVolume({ id, name, deleted }) {
+  openConfirmation({
+    verb: "Purge",
+    subject: `volume ${name}`,
+    effect: `It was deleted at ${time(deleted)}. Its data will be lost. This cannot be undone.`,
+    change: { method: "DELETE", url: path`/v1/trash/id:${id}` },
+    done: "Purged",
+    typedName: name,
   });
 }

@@ -3,11 +3,13 @@
 import { ApiError, request } from "../core/api.js";
 import { html, nothing, render } from "../core/libraries.js";
 import { refresh } from "../core/polling.js";
+import { closeDialogs, newDialog, openMessage } from "./dialog.js";
+import { textField } from "./fields.js";
 import { showToast } from "./toast.js";
-import { errorNotice } from "./widgets.js";
+import { codeBlock, errorNotice } from "./widgets.js";
 
 /** @typedef {{ method: string, url: string, body?: object }} Change */
-/** @typedef {Record<string, string>} Values by the fields' names; an unchecked box has none */
+/** @typedef {Record<string, string>} Values by the fields' names; an unchecked box has none, and a checklist has spaces between its values */
 
 /**
  * @typedef {object} FormDefinition
@@ -15,25 +17,54 @@ import { errorNotice } from "./widgets.js";
  * @property {unknown} content its fields and explanations
  * @property {string} submit the text of its button
  * @property {boolean} [isDestructive]
+ * @property {string} [typedName] what the user must type to confirm
  * @property {(values: Values) => Change} change may throw an ApiError
  * @property {(values: Values) => string} confirmation
  * @property {(values: Values) => string} [next] the fragment to go to afterwards
+ * @property {string} [secretUse] what to do with the secret in the answer, which the dialog then shows
  */
 
 /** @param {FormDefinition} definition */
 export function openForm(definition) {
+  closeDialogs(); // a button may be clicked again while its form loads
   new Form(definition).open();
 }
 
-export function closeForms() {
-  for (const dialog of document.querySelectorAll("dialog")) {
-    dialog.close();
+/**
+ * A form without fields.
+ *
+ * @param {{ verb: string, subject: string, effect: unknown, change: Change, done: string, next?: string, isDestructive?: boolean, typedName?: string }} definition
+ *     by default, only a DELETE is destructive
+ */
+export function openConfirmation({ verb, subject, effect, change, done, next, ...options }) {
+  openForm({
+    title: `${verb} ${subject}`,
+    content: typeof effect === "string" ? html`<p>${effect}</p>` : effect,
+    submit: verb,
+    isDestructive: change.method === "DELETE",
+    change: () => change,
+    confirmation: () => `${done} ${subject}.`,
+    next: next === undefined ? undefined : () => next,
+    ...options,
+  });
+}
+
+/**
+ * For objects that one request creates or replaces, so that "Create" cannot replace one.
+ *
+ * @param {string} name
+ * @param {{ name: string }[]} existing
+ */
+export function unusedName(name, existing) {
+  if (existing.some((each) => each.name === name)) {
+    throw new ApiError("exists", `the name ${name} is in use`, "choose another name, or edit the existing one");
   }
+  return name;
 }
 
 class Form {
   #definition;
-  #dialog = document.createElement("dialog");
+  #dialog = newDialog();
   #isPending = false;
   /** @type {ApiError | undefined} */
   #error;
@@ -46,19 +77,16 @@ class Form {
   }
 
   open() {
-    this.#dialog.setAttribute("aria-labelledby", "form-title");
-    this.#dialog.addEventListener("close", () => this.#dialog.remove());
-    document.body.append(this.#dialog);
     this.#render();
     this.#dialog.showModal();
   }
 
   #render() {
-    const { title, content, submit, isDestructive } = this.#definition;
+    const { title, content, submit, isDestructive, typedName } = this.#definition;
     render(
       html`<form @submit=${(/** @type {SubmitEvent} */ event) => this.#submit(event)}>
         <h2 id="form-title">${title}</h2>
-        ${content} ${errorNotice(this.#error)}
+        ${content} ${typedName ? textField(`Type ${typedName} to confirm`, "typed") : nothing} ${errorNotice(this.#error)}
         <div class="actions">
           <button type="button" @click=${() => this.#dialog.close()}>${this.#isPending ? "Close" : "Cancel"}</button>
           <button type="submit" class=${isDestructive ? "primary danger" : "primary"} aria-disabled=${this.#isPending}>
@@ -76,15 +104,25 @@ class Form {
     if (this.#isPending) {
       return;
     }
-    const entries = [...new FormData(/** @type {HTMLFormElement} */ (event.target))];
-    const values = Object.fromEntries(entries.map(([name, value]) => [name, String(value).trim()]));
+    const data = new FormData(/** @type {HTMLFormElement} */ (event.target));
+    const values = Object.fromEntries(
+      [...new Set(data.keys())].map((name) => [name, data.getAll(name).join(" ").trim()]),
+    );
     this.#isPending = true;
     this.#error = undefined;
     this.#render();
     try {
+      const { typedName } = this.#definition;
+      if (typedName && values.typed !== typedName) {
+        throw new ApiError("invalid", "that is another name", `type ${typedName}`);
+      }
       const change = this.#definition.change(values);
-      await request(change.method, change.url, { body: change.body, idempotencyKey: this.#keyOf(change) });
-      this.#onDone(values);
+      /** @type {{ secret?: string } | null} */
+      const answer = await request(change.method, change.url, {
+        body: change.body,
+        idempotencyKey: this.#keyOf(change),
+      });
+      this.#onDone(values, answer?.secret);
     } catch (error) {
       this.#error = ApiError.of(error);
       if (!this.#dialog.open) {
@@ -104,61 +142,22 @@ class Form {
     return key;
   }
 
-  /** @param {Values} values */
-  #onDone(values) {
-    const { confirmation, next } = this.#definition;
+  /**
+   * @param {Values} values
+   * @param {string} [secret]
+   */
+  #onDone(values, secret) {
+    const { confirmation, next, secretUse } = this.#definition;
     if (next && this.#dialog.open) {
       location.hash = next(values);
     } else {
       refresh();
     }
     this.#dialog.close();
-    showToast(confirmation(values), "good");
+    if (secret && secretUse) {
+      openMessage(confirmation(values), html`<p>${secretUse} It is shown only now.</p>${codeBlock(secret)}`);
+    } else {
+      showToast(confirmation(values), "good");
+    }
   }
-}
-
-/**
- * @param {string} label
- * @param {string} name
- * @param {{ value?: string, hint?: string, isOptional?: boolean, pattern?: string }} [options]
- */
-export function textField(label, name, { value, hint, isOptional, pattern } = {}) {
-  return html`<div class="field">
-    <label for="field-${name}">${label}</label>
-    <input
-      id="field-${name}"
-      name=${name}
-      value=${value ?? nothing}
-      pattern=${pattern ?? nothing}
-      ?required=${!isOptional}
-      aria-describedby=${hint ? `hint-${name}` : nothing}
-      autocomplete="off"
-      autocapitalize="none"
-      spellcheck="false"
-    >
-    ${hint ? html`<small id="hint-${name}">${hint}</small>` : nothing}
-  </div>`;
-}
-
-/**
- * @param {string} label
- * @param {string} name
- * @param {{ value: string, text?: string }[]} choices one with an empty value cannot be submitted
- * @param {string} [selected] the first if absent
- */
-export function selectField(label, name, choices, selected) {
-  return html`<div class="field">
-    <label for="field-${name}">${label}</label>
-    <select id="field-${name}" name=${name} required>
-      ${choices.map(({ value, text }) => html`<option value=${value} ?selected=${value === selected}>${text ?? value}</option>`)}
-    </select>
-  </div>`;
-}
-
-/**
- * @param {string} label
- * @param {string} name
- */
-export function checkboxField(label, name) {
-  return html`<label class="checkbox"><input type="checkbox" name=${name}>${label}</label>`;
 }

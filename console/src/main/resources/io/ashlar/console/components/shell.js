@@ -19,21 +19,21 @@ export function brand() {
  */
 export function shell(sections, route) {
   const { session } = route;
-  const { token, role } = session.identity;
+  const { token, role, project } = session.identity;
   const node = session.local.data?.node;
   return html`<header>
       <div class="header-row">
         ${brand()}
-        <a href="#/overview" class="cluster-health" aria-live="polite">${healthBadge(session)}</a>
+        <a href="#/overview" class="cluster-health" aria-live="polite">${project ? badge(`Project ${project}`, "info") : healthBadge(session)}</a>
+        <span class="identity">${token ? `${token} (${role})` : "Open cluster"}${node ? ` on node ${node}` : ""}</span>
+        <button type="button" class="theme" aria-label="Use the ${otherTheme()} theme" title="Use the ${otherTheme()} theme" @click=${toggleTheme}></button>
+        ${token ? html`<button type="button" @click=${() => logOut()}>Log out</button>` : nothing}
         <nav aria-label="Sections">
           ${sections.map(
             (section) =>
               html`<a href="#/${section.id}" aria-current=${section === route.section ? "page" : nothing}>${section.title}</a>`,
           )}
         </nav>
-        <span class="identity">${token ? `${token} (${role})` : "Open cluster"}${node ? ` on node ${node}` : ""}</span>
-        <button type="button" class="theme" aria-label="Use the ${otherTheme()} theme" title="Use the ${otherTheme()} theme" @click=${toggleTheme}></button>
-        ${token ? html`<button type="button" @click=${() => logOut()}>Log out</button>` : nothing}
       </div>
     </header>
     ${banner(session)}
@@ -49,7 +49,7 @@ function healthBadge({ health, isReachable }) {
 /** @param {Session} session */
 function banner(session) {
   const { data, time: lastContact } = session.local;
-  const node = data ? `Node ${data.node}` : "This node";
+  const node = data?.node ? `Node ${data.node}` : "This node";
   if (!session.isReachable) {
     return html`<p class="banner" role="alert">
       <strong>${node} does not respond.</strong>

@@ -1,9 +1,10 @@
 // A table with search, sorting and paging. Only the rows of one page are in the DOM.
 
+/** @import { Resource } from "../core/polling.js" */
 import { number } from "../core/format.js";
 import { html, nothing, repeat } from "../core/libraries.js";
 import { update } from "../core/rendering.js";
-import { placeholder } from "./widgets.js";
+import { loaded, placeholder } from "./widgets.js";
 
 const COLLATOR = new Intl.Collator("en", { numeric: true });
 
@@ -55,6 +56,11 @@ export class Table {
     const range = `${number(first + 1)}–${number(first + shown.length)} of ${number(rows.length)}`;
     return html`<div class="table-tools">${this.#search()}${pageCount > 1 ? this.#pager(range, pageCount) : nothing}</div>
       ${shown.length > 0 ? this.#table(shown) : placeholder(`No ${noun} match the search.`)}`;
+  }
+
+  /** @param {Resource<Row[]>} resource */
+  renderLoaded(resource) {
+    return loaded(resource, (all) => this.render(all));
   }
 
   /** @param {Row[]} rows */

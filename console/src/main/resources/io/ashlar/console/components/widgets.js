@@ -1,27 +1,36 @@
 // Small parts that the pages share.
 
-/** @import { ApiError } from "../core/api.js" */
 /** @import { Resource } from "../core/polling.js" */
-import { number, sentence, words } from "../core/format.js";
+import { ApiError } from "../core/api.js";
+import { bytes, number, sentence, words } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
-import { volumeLink } from "../core/router.js";
+import { detailLink } from "../core/router.js";
 import { login } from "../core/session.js";
+import { showToast } from "./toast.js";
 
 /** @typedef {"good" | "warning" | "critical" | "info" | "neutral"} Tone */
+
+const CHIPS_SHOWN = 4;
 
 /** @type {Record<string, Tone>} */
 const TONES = {
   OK: "good",
   HEALTHY: "good",
   DONE: "good",
+  RESOLVED: "good",
   INFO: "info",
   RUNNING: "info",
+  COPYING: "info",
+  "FAILING-OVER": "info",
+  LAGGING: "warning",
   WARNING: "warning",
   DEGRADED: "warning",
   PAUSED: "warning",
   CRITICAL: "critical",
   UNAVAILABLE: "critical",
   FAILED: "critical",
+  MISMATCH: "critical",
+  "SPLIT-BRAIN": "critical",
 };
 
 /**
@@ -32,7 +41,7 @@ export function badge(text, tone) {
   return html`<span class="badge ${tone}">${text}</span>`;
 }
 
-/** @param {string} state a health, a severity or a job's state */
+/** @param {string} state a health, a severity, or the state of a job or a mirror */
 export function stateBadge(state) {
   return badge(state === "OK" ? "Healthy" : words(state), TONES[state] ?? "neutral");
 }
@@ -83,20 +92,31 @@ export function facts(values) {
  * A button that changes something. It is disabled while no change can be made.
  *
  * @param {string} text
- * @param {() => void} run
- * @param {{ style?: "primary" | "danger", subject?: string, disabledReason?: string }} [options]
+ * @param {() => unknown} run may load data first
+ * @param {{ style?: "primary" | "danger", subject?: string, disabledReason?: string, needsAdmin?: boolean }} [options]
  *     the subject tells screen readers which row the button belongs to
  */
-export function action(text, run, { style, subject, disabledReason } = {}) {
-  const reason = login.session?.readOnlyReason ?? disabledReason;
+export function action(text, run, { style, subject, disabledReason, needsAdmin } = {}) {
+  const lacksRole = needsAdmin && login.session?.identity.role !== "admin";
+  const reason = login.session?.readOnlyReason ?? (lacksRole ? "This needs an admin token" : disabledReason);
   return html`<button
     type="button"
     class="action ${style}"
     aria-label=${subject ? `${text} ${subject}` : nothing}
     title=${reason ?? nothing}
     ?disabled=${reason !== undefined}
-    @click=${() => run()}
+    @click=${() => reportingErrors(run)}
   >${text}</button>`;
+}
+
+/** @param {() => unknown} run */
+async function reportingErrors(run) {
+  try {
+    await run();
+  } catch (thrown) {
+    const { message, remedy } = ApiError.of(thrown);
+    showToast(`${sentence(message)} ${sentence(remedy)}`, "critical");
+  }
 }
 
 /** @param {ApiError | undefined} error */
@@ -127,9 +147,49 @@ export function loaded({ data, error }, view) {
   ${hasData ? view(data) : error ? nothing : placeholder("Loading…")}`;
 }
 
+/**
+ * The data of an object that has not been deleted since.
+ *
+ * @template T
+ * @param {Resource<T>} resource
+ */
+export function ifFound({ data, error }) {
+  return error?.code === "not_found" ? undefined : data;
+}
+
+/**
+ * @param {string} section
+ * @param {string} name
+ */
+export function anchor(section, name) {
+  return html`<a href=${detailLink(section, name)}>${name}</a>`;
+}
+
 /** @param {string} name */
 export function volumeAnchor(name) {
-  return html`<a href=${volumeLink(name)}>${name}</a>`;
+  return anchor("volumes", name);
+}
+
+/** @param {unknown[]} items only the first few are shown */
+export function chips(items) {
+  const shown = items.slice(0, CHIPS_SHOWN).map((item) => html`<span class="chip">${item}</span> `);
+  const moreCount = items.length - shown.length;
+  return items.length > 0 ? html`${shown}${moreCount > 0 ? `and ${number(moreCount)} more` : nothing}` : "None";
+}
+
+/** @param {string} text to copy; a click selects all of it */
+export function codeBlock(text) {
+  return html`<pre><code>${text}</code></pre>`;
+}
+
+/** @param {{ doneBytes: number, totalBytes: number }} progress */
+export function bytesProgress({ doneBytes, totalBytes }) {
+  return html`${bytes(doneBytes)} of ${bytes(totalBytes)}${bar(doneBytes, totalBytes)}`;
+}
+
+/** @param {string | null | undefined} message of the API */
+export function remark(message) {
+  return message ? html`<small>${sentence(message)}</small>` : nothing;
 }
 
 /** @param {Record<string, string> | null | undefined} labels */

@@ -55,6 +55,11 @@ export function path(parts, ...names) {
   return String.raw({ raw: parts }, ...names.map(encodeURIComponent));
 }
 
+/** @param {unknown} isForced */
+export function forceQuery(isForced) {
+  return isForced ? "?force=true" : "";
+}
+
 /**
  * @typedef {object} RequestOptions
  * @property {object} [body]

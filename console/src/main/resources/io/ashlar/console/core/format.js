@@ -1,6 +1,8 @@
 // Numbers, sizes and times as text.
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+/** @type {Record<string, number>} */
+export const SECONDS = { s: 1, min: 60, h: 3600, d: 86_400 };
 const ABSENT = "–";
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const THREE_DIGITS = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
@@ -38,13 +40,38 @@ export function bytes(value) {
  * @param {number} value
  */
 export function exactBytes(value) {
-  const power = UNITS.findLastIndex((_, index) => value % 1024 ** index === 0);
+  const power = UNITS.findLastIndex((_, index) => index === 0 || (value > 0 && value % 1024 ** index === 0));
   return `${value / 1024 ** power} ${UNITS[power]}`;
 }
 
 /** @param {Quantity} value */
 export function bytesPerSecond(value) {
   return value == null ? ABSENT : `${bytes(value)}/s`;
+}
+
+/**
+ * Without rounding, in the largest unit that allows that.
+ *
+ * @param {number} seconds
+ */
+export function duration(seconds) {
+  const unit = Object.keys(SECONDS).findLast((each) => seconds > 0 && seconds % SECONDS[each] === 0) ?? "s";
+  return `${seconds / SECONDS[unit]} ${unit}`;
+}
+
+/** @param {Quantity} seconds rounded to three digits */
+export function age(seconds) {
+  if (seconds == null) {
+    return ABSENT;
+  }
+  const unit = Object.keys(SECONDS).findLast((each) => seconds >= 2 * SECONDS[each]) ?? "s";
+  return `${number(seconds / SECONDS[unit])} ${unit}`;
+}
+
+/** @param {import("contract").Qos | null | undefined} qos */
+export function qosLimits(qos) {
+  const limits = [qos?.iops && `${number(qos.iops)} IOPS`, qos?.bytesPerSecond && bytesPerSecond(qos.bytesPerSecond)];
+  return limits.filter(Boolean).join(", ") || "None";
 }
 
 /** @param {Quantity} value */
@@ -72,7 +99,7 @@ export function time(instant) {
  * @param {string} constant
  */
 export function words(constant) {
-  return capitalized(constant.toLowerCase().replaceAll("_", " "));
+  return capitalized(constant.toLowerCase().replaceAll(/[_-]/g, " "));
 }
 
 /**
@@ -85,6 +112,6 @@ export function sentence(text) {
 }
 
 /** @param {string} text */
-function capitalized(text) {
+export function capitalized(text) {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -48,6 +48,24 @@ export class Poller {
     return resource;
   }
 
+  /**
+   * For what is too expensive to repeat.
+   *
+   * @template T
+   * @param {(signal: AbortSignal) => Promise<T>} load
+   * @returns {Resource<T>}
+   */
+  once(load) {
+    const resource = {};
+    void load(this.#closing.signal)
+      .then(
+        (data) => Object.assign(resource, { data }),
+        (error) => Object.assign(resource, { error: ApiError.of(error) }),
+      )
+      .then(update);
+    return resource;
+  }
+
   close() {
     this.#closing.abort();
   }

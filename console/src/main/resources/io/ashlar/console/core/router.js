@@ -16,11 +16,20 @@ import { Poller } from "./polling.js";
  * @property {string} title
  * @property {Page} page
  * @property {Page} [detail] for a fragment with a name after the id
+ * @property {boolean} [isForProjects] whether the token of a project may see it
  */
+
+/**
+ * @param {string} section
+ * @param {string} name
+ */
+export function detailLink(section, name) {
+  return `#/${section}/${encodeURIComponent(name)}`;
+}
 
 /** @param {string} name */
 export function volumeLink(name) {
-  return `#/volumes/${encodeURIComponent(name)}`;
+  return detailLink("volumes", name);
 }
 
 /** The page for one fragment and one login. */

@@ -12,16 +12,19 @@ const NODES_PAUSE_MILLIS = 60_000;
 
 export class Session {
   #poller = new Poller();
-  /** @type {Resource<Local>} */
-  local = this.#poller.poll("/v1/local", { timeoutMillis: LOCAL_TIMEOUT_MILLIS });
-  /** @type {Resource<HealthReport>} */
-  health = this.#poller.poll("/v1/health");
   /** @type {Resource<Node[]>} only for their addresses, in case this node fails */
   nodes = this.#poller.poll("/v1/nodes", { pauseMillis: NODES_PAUSE_MILLIS });
 
   /** @param {Identity} identity */
   constructor(identity) {
     this.identity = identity;
+    // A project's token may see neither the node nor the health, so its requests only show that the node responds.
+    /** @type {Resource<Partial<Local>>} */
+    this.local = this.#poller.poll(identity.project ? "/v1/identity" : "/v1/local", {
+      timeoutMillis: LOCAL_TIMEOUT_MILLIS,
+    });
+    /** @type {Resource<HealthReport>} */
+    this.health = identity.project ? {} : this.#poller.poll("/v1/health");
   }
 
   get isReachable() {
@@ -32,7 +35,7 @@ export class Session {
     return this.local.data?.inTouch !== false && this.local.error?.code !== "out_of_touch";
   }
 
-  /** Why no change can be made now, if so. Every change that the console offers needs the role operator. */
+  /** Why no change can be made now, if so. */
   get readOnlyReason() {
     if (this.identity.role === "viewer") {
       return "This token is read-only";

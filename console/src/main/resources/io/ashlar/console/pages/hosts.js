@@ -1,15 +1,15 @@
-// The hosts, their volumes, and their paths to the nodes.
+// The hosts, their groups and volumes, and their paths to the nodes.
 
-/** @import { Host, HostPath, HostPaths } from "contract" */
+/** @import { Host, HostGroup, HostPath, HostPaths } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { addMember, createHostGroup, deleteHostGroup, removeMember } from "../actions/host-groups.js";
 import { createHost } from "../actions/hosts.js";
+import { hasSecret, SECRET_KINDS } from "../actions/secrets.js";
 import { compare, Table } from "../components/table.js";
-import { action, badge, card, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
+import { action, anchor, badge, card, chips, loaded, pageHeading, volumeAnchor } from "../components/widgets.js";
 import { count } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
-
-const VOLUMES_SHOWN = 4;
 
 /** @typedef {{ name: string, host?: Host, paths: HostPath[] }} HostRow without a host if it was never added */
 
@@ -42,12 +42,35 @@ const pathsTable = new Table({
   ],
 });
 
+/** @type {Table<HostGroup>} */
+const groupsTable = new Table({
+  noun: "host groups",
+  key: (group) => group.name,
+  searchText: ({ name, hosts }) => [name, ...hosts].join(" "),
+  columns: [
+    { title: "Group", cell: ({ name }) => html`<strong>${name}</strong>` },
+    { title: "Hosts", kind: "text", cell: ({ hosts }) => chips(hosts.map((host) => anchor("hosts", host))) },
+    { title: "Volumes", kind: "text", cell: mappingChips },
+    {
+      title: "Actions",
+      kind: "buttons",
+      cell: (group) => [
+        action("Add member", () => addMember(group), { subject: group.name }),
+        group.hosts.length > 0 ? action("Remove member", () => removeMember(group), { subject: group.name }) : nothing,
+        action("Delete", () => deleteHostGroup(group.name), { subject: group.name, style: "danger" }),
+      ],
+    },
+  ],
+});
+
 /** @type {Page} */
 export function hostsPage({ poller }) {
   /** @type {Resource<Host[]>} */
   const hosts = poller.poll("/v1/hosts");
   /** @type {Resource<HostPaths>} */
   const paths = poller.poll("/v1/paths");
+  /** @type {Resource<HostGroup[]>} */
+  const groups = poller.poll("/v1/host-groups");
   return () =>
     html`${pageHeading("Hosts and paths", action("Add host", createHost, { style: "primary" }))}
     ${loaded(paths, (current) => [
@@ -56,6 +79,7 @@ export function hostsPage({ poller }) {
         "Hosts",
         loaded(hosts, (all) => hostsTable.render(rows(all, current.paths))),
       ),
+      card("Host groups", groupsTable.renderLoaded(groups), action("Create host group", createHostGroup)),
       card("Paths", pathsTable.render(current.paths)),
     ])}`;
 }
@@ -84,7 +108,8 @@ function rows(hosts, paths) {
 
 /** @param {HostRow} row */
 function hostName({ name, host }) {
-  return html`<strong>${name}</strong>${host?.nqns?.map((nqn) => html`<small>${nqn}</small>`)}`;
+  return html`<strong>${host ? anchor("hosts", name) : name}</strong> ${host?.fenced ? badge("Fenced", "critical") : nothing}
+  ${host?.nqns?.map((nqn) => html`<small>${nqn}</small>`)}`;
 }
 
 /** @param {HostRow} row */
@@ -98,10 +123,10 @@ function connectivity({ paths }) {
 }
 
 /** @param {Host} host */
-function authentication({ chap, dhchap, tls }) {
-  /** @type {(method: string, mode: Host["chap"]) => string | false} */
-  const text = (method, mode) => (mode === "MUTUAL" ? `Mutual ${method}` : mode === "ONE_WAY" && method);
-  return [text("CHAP", chap), text("DH-HMAC-CHAP", dhchap), tls && "TLS"].filter(Boolean).join(", ");
+function authentication(host) {
+  return SECRET_KINDS.filter((kind) => hasSecret(host, kind))
+    .map(({ id, title }) => (host[id] === "MUTUAL" ? `Mutual ${title}` : title))
+    .join(", ");
 }
 
 /** @param {HostRow} row */
@@ -109,11 +134,12 @@ function volumes({ name, host }) {
   if (!host) {
     return html`Only those mapped to any host ${action("Add host", () => createHost(name), { subject: name })}`;
   }
-  const moreCount = host.mappings.length - VOLUMES_SHOWN;
-  const shown = host.mappings
-    .slice(0, VOLUMES_SHOWN)
-    .map(({ volume, lun }) => html`<span class="chip">${volumeAnchor(volume)} LUN ${lun}</span>`);
-  return shown.length > 0 ? html`${shown}${moreCount > 0 ? ` and ${moreCount} more` : nothing}` : "None";
+  return mappingChips(host);
+}
+
+/** @param {Host | HostGroup} owner */
+function mappingChips({ mappings }) {
+  return chips(mappings.map(({ volume, lun }) => html`${volumeAnchor(volume)} LUN ${lun}`));
 }
 
 /** @param {HostPath} path */

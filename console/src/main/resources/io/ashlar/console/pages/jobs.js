@@ -3,9 +3,10 @@
 /** @import { Job } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { cancelJob, pauseJob, resumeJob, startRebalance, startScrub } from "../actions/jobs.js";
 import { Table } from "../components/table.js";
-import { bar, loaded, pageHeading, stateBadge, volumeAnchor } from "../components/widgets.js";
-import { number, sentence, time, words } from "../core/format.js";
+import { action, bar, loaded, pageHeading, remark, stateBadge, volumeAnchor } from "../components/widgets.js";
+import { number, time, words } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
 /** @type {Table<Job>} */
@@ -26,15 +27,16 @@ const table = new Table({
       sortKey: (job) => job.started,
     },
     { title: "Ended", kind: "time", cell: (job) => time(job.ended) },
+    { title: "Actions", kind: "buttons", cell: (job) => (job.ended ? nothing : buttons(job)) },
   ],
 });
 
 /** @type {Page} */
-export function jobsPage({ poller }) {
+export function jobsPage({ poller, session }) {
   /** @type {Resource<Job[]>} */
   const jobs = poller.poll("/v1/jobs");
   return () =>
-    html`${pageHeading("Jobs")}
+    html`${pageHeading("Jobs", session.identity.project ? nothing : [action("Scrub", startScrub), action("Rebalance", startRebalance)])}
       <div class="card">${loaded(jobs, (all) => table.render(all.toSorted(openThenNewest)))}</div>`;
 }
 
@@ -62,5 +64,17 @@ function subject({ volume, pool, node }) {
 /** @param {Job} job */
 function progress({ done, total, unit, note }) {
   return html`${number(done)} of ${number(total)} ${unit}${bar(done, total)}
-  ${note ? html`<small>${sentence(note)}</small>` : nothing}`;
+  ${remark(note)}`;
+}
+
+/** @param {Job} job */
+function buttons(job) {
+  const { id } = job;
+  const options = { subject: `job ${id}`, needsAdmin: job.kind === "DRAIN" || job.kind === "REBUILD" };
+  return [
+    job.state === "PAUSED"
+      ? action("Resume", () => resumeJob(id), options)
+      : action("Pause", () => pauseJob(id), options),
+    action("Cancel", () => cancelJob(id), { ...options, style: "danger" }),
+  ];
 }

@@ -3,8 +3,9 @@
 /** @import { Device, Node } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
+import { cordonNode, drainDisk, drainNode, uncordonDisk, uncordonNode } from "../actions/nodes.js";
 import { Table } from "../components/table.js";
-import { badge, bar, card, loaded, pageHeading } from "../components/widgets.js";
+import { action, badge, bar, card, loaded, pageHeading, remark } from "../components/widgets.js";
 import { bytes, number, sentence, words } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
@@ -21,9 +22,10 @@ const nodesTable = new Table({
     { title: "Failure domain", cell: (node) => node.failureDomain, sortKey: (node) => node.failureDomain },
     { title: "Version", cell: (node) => node.build?.software ?? "Unknown" },
     { title: "Portals", kind: "text", cell: portals },
-    { title: "Volumes owned", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
+    { title: "Volumes", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
     { title: "Primaries", kind: "number", cell: (node) => number(node.primaries), sortKey: (node) => node.primaries },
     { title: "Replicas", kind: "number", cell: (node) => number(node.replicas), sortKey: (node) => node.replicas },
+    { title: "Actions", kind: "buttons", cell: nodeButtons },
   ],
 });
 
@@ -46,6 +48,8 @@ const disksTable = new Table({
       cell: usage,
       sortKey: ({ device }) => (device.usedBytes ?? 0) / (device.capacityBytes || 1),
     },
+    { title: "Replicas", kind: "number", cell: ({ device }) => number(device.replicas) },
+    { title: "Actions", kind: "buttons", cell: diskButton },
   ],
 });
 
@@ -65,7 +69,7 @@ export function nodesPage({ poller }) {
 function nodeState({ up, inTouch, adminState, obstacle }) {
   const liveness = !up ? badge("Down", "critical") : inTouch ? badge("Up", "good") : badge("No quorum", "critical");
   return html`${liveness} ${adminState === "ACTIVE" ? nothing : badge(words(adminState), "info")}
-  ${obstacle ? html`<small>${sentence(obstacle)}</small>` : nothing}`;
+  ${remark(obstacle)}`;
 }
 
 /** @param {Node} node */
@@ -83,6 +87,9 @@ function diskState({ device }) {
   if (device.writable == null) {
     return badge("Unknown", "neutral");
   }
+  if (device.draining) {
+    return badge(device.replicas === 0 ? "Drained" : "Draining", "info");
+  }
   if (!device.writable) {
     return badge("Full", "critical");
   }
@@ -94,4 +101,24 @@ function usage({ device: { usedBytes, capacityBytes, nearlyFull } }) {
   return usedBytes == null || capacityBytes == null
     ? bytes(null)
     : html`${bytes(usedBytes)} of ${bytes(capacityBytes)}${bar(usedBytes, capacityBytes, nearlyFull ? "warning" : "info")}`;
+}
+
+/** @param {Node} node */
+function nodeButtons({ id, adminState }) {
+  const options = { subject: `node ${id}`, needsAdmin: true };
+  return [
+    adminState === "ACTIVE"
+      ? action("Cordon", () => cordonNode(id), options)
+      : action("Uncordon", () => uncordonNode(id), options),
+    adminState === "DRAINING" ? nothing : action("Drain", () => drainNode(id), options),
+  ];
+}
+
+/** @param {Disk} disk */
+function diskButton({ node, device }) {
+  const options = { subject: `disk ${device.id}`, needsAdmin: true };
+  const disabledReason = node.devices.length > 1 ? undefined : "The node has no other disk; drain the node instead";
+  return device.draining
+    ? action("Uncordon", () => uncordonDisk(node.id, device), options)
+    : action("Drain", () => drainDisk(node.id, device), { ...options, disabledReason });
 }

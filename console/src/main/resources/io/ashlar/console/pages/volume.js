@@ -1,20 +1,24 @@
-// One volume: its properties, live I/O, mappings and snapshots.
+// One volume: its properties, live I/O, mappings and snapshots, and how to attach it.
 
-/** @import { HostGroup, Qos, Snapshot, Volume } from "contract" */
-/** @import { Target } from "../actions/hosts.js" */
+/** @import { HostGroup, Snapshot, SpacePart, Status, Volume } from "contract" */
+/** @import { Target } from "../actions/mappings.js" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
-import { ANY_HOST, mapVolume, targetText, unmapVolume } from "../actions/hosts.js";
-import { cloneSnapshot, createSnapshot, deleteSnapshot } from "../actions/snapshots.js";
+import { ANY_HOST, mapVolume, targetText, unmapVolume } from "../actions/mappings.js";
+import { setQos } from "../actions/qos.js";
+import { cloneSnapshot, createSnapshot, deleteSnapshot, rollBack } from "../actions/snapshots.js";
 import { deleteVolume, resizeVolume } from "../actions/volumes.js";
+import { attachInstructions } from "../components/attach.js";
 import { activityCharts } from "../components/charts.js";
 import { stagesTable } from "../components/stages.js";
 import { Table } from "../components/table.js";
 import {
   action,
+  anchor,
   badge,
   card,
   facts,
+  ifFound,
   labelChips,
   loaded,
   pageHeading,
@@ -22,11 +26,12 @@ import {
   volumeAnchor,
 } from "../components/widgets.js";
 import { History, pollVolumeActivity } from "../core/activity.js";
-import { path } from "../core/api.js";
-import { bytes, bytesPerSecond, number, time } from "../core/format.js";
+import { path, request } from "../core/api.js";
+import { bytes, qosLimits, time } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
 const GROUPS_PAUSE_MILLIS = 15_000;
+const STATUS_PAUSE_MILLIS = 60_000;
 
 /** @typedef {{ target: Target, lun: number }} MappingRow */
 
@@ -38,13 +43,16 @@ export function volumePage({ poller, name }) {
   const snapshots = poller.poll(`/v1/snapshots?volume=${encodeURIComponent(name)}`);
   /** @type {Resource<HostGroup[]>} */
   const groups = poller.poll("/v1/host-groups", { pauseMillis: GROUPS_PAUSE_MILLIS });
+  /** @type {Resource<Status>} */
+  const status = poller.poll("/v1/status", { pauseMillis: STATUS_PAUSE_MILLIS });
+  const used = poller.once((signal) => usedBytes(name, signal));
   const history = new History();
   const activity = pollVolumeActivity(poller, name, history);
   const tables = { mappings: mappingsTable(name), snapshots: snapshotsTable() };
 
   /** @param {Volume} shown */
   const body = (shown) =>
-    html`<div class="card">${properties(shown)}</div>
+    html`<div class="card">${properties(shown, used)}</div>
       ${card("I/O", activityCharts(history))}
       <div class="columns">
         ${card("Latency by stage", loaded(activity, stagesTable))}
@@ -55,9 +63,13 @@ export function volumePage({ poller, name }) {
             loaded(snapshots, (all) => tables.snapshots.render(all.toReversed())),
           )}
         </div>
-      </div>`;
+      </div>
+      ${card(
+        "Attach",
+        loaded(status, (current) => attachInstructions(shown, current)),
+      )}`;
   return () => {
-    const shown = volume.error?.code === "not_found" ? undefined : volume.data;
+    const shown = ifFound(volume);
     return html`${pageHeading(html`<a href="#/volumes">Volumes</a> / ${name}`, shown && buttons(shown, snapshots.data ?? []))}
     ${loaded(volume, body)}`;
   };
@@ -72,6 +84,7 @@ function buttons(volume, snapshots) {
   return [
     action("Map", () => mapVolume(name)),
     action("Resize", () => resizeVolume(volume)),
+    action("QoS", () => setQos("volumes", volume)),
     action("Snapshot", () => createSnapshot(name)),
     action("Clone", () => cloneSnapshot(name, snapshots.toReversed()), {
       disabledReason: snapshots.length > 0 ? undefined : "A clone starts from a snapshot; create one first",
@@ -80,30 +93,45 @@ function buttons(volume, snapshots) {
   ];
 }
 
-/** @param {Volume} volume */
-function properties(volume) {
+/**
+ * Visits the index of every chunk, so a page measures it only once.
+ *
+ * @param {string} volume
+ * @param {AbortSignal} signal
+ */
+async function usedBytes(volume, signal) {
+  let sum = 0;
+  /** @type {SpacePart} */
+  let part = { bytes: 0, next: 0 };
+  while (part.next != null) {
+    part = await request("GET", path`/v1/volumes/${volume}/space?offset=${part.next}`, { signal });
+    sum += part.bytes;
+  }
+  return sum;
+}
+
+/**
+ * @param {Volume} volume
+ * @param {Resource<number>} used
+ */
+function properties(volume, used) {
   const labels = labelChips(volume.labels);
   return facts({
     Health: stateBadge(volume.health),
     Size: bytes(volume.bytes),
+    Used: used.error ? "Unknown" : used.data === undefined ? "Measuring…" : bytes(used.data),
     Pool: volume.pool,
     Owner: `Node ${volume.owner}`,
     "Block size": bytes(volume.logicalBlockBytes),
     Encrypted: volume.encrypted ? "Yes" : "No",
     Durability: volume.durability ?? "sync",
-    "QoS limits": volume.qos ? limits(volume.qos) : "None",
+    "QoS limits": qosLimits(volume.qos),
+    "Standby of mirror": volume.standbyOf ? anchor("mirrors", volume.standbyOf) : undefined,
     Reservation: volume.reservations?.type ?? undefined,
     "Write-protected by": volume.writeProtectedBy ?? undefined,
     "Import in progress": volume.imported == null ? undefined : bytes(volume.imported),
     Labels: labels.length > 0 ? labels : undefined,
   });
-}
-
-/** @param {Qos} qos */
-function limits(qos) {
-  return [qos.iops && `${number(qos.iops)} IOPS`, qos.bytesPerSecond && bytesPerSecond(qos.bytesPerSecond)]
-    .filter(Boolean)
-    .join(", ");
 }
 
 /**
@@ -153,6 +181,7 @@ function snapshotsTable() {
     noun: "snapshots",
     pageRows: 10,
     key: (snapshot) => snapshot.name,
+    searchText: ({ name, created }) => `${name} ${time(created)}`,
     columns: [
       { title: "Name", kind: "text", cell: snapshotName, sortKey: (snapshot) => snapshot.name },
       { title: "Created", kind: "time", cell: ({ created }) => time(created), sortKey: ({ created }) => created },
@@ -171,6 +200,7 @@ function snapshotName({ name, isProtected, clones }) {
 function snapshotButtons(snapshot) {
   return [
     action("Clone", () => cloneSnapshot(snapshot.volume, [snapshot]), { subject: snapshot.name }),
+    action("Roll back", () => rollBack(snapshot), { subject: snapshot.name }),
     action("Delete", () => deleteSnapshot(snapshot), { style: "danger", subject: snapshot.name }),
   ];
 }

@@ -1,5 +1,7 @@
 package io.ashlar.systemtests.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ashlar.systemtests.cluster.Waiting;
 import java.io.File;
 import java.io.IOException;
@@ -32,7 +34,7 @@ final class Browser implements AutoCloseable {
     /**
      * @param network the first three numbers of the only addresses that it can reach, with a dot
      */
-    Browser(String network) {
+    Browser(String network, Path downloads) {
         ChromeOptions options = new ChromeOptions();
         options.setBinary("/usr/bin/chromium");
         options.addArguments(
@@ -51,6 +53,8 @@ final class Browser implements AutoCloseable {
             options.addArguments("--no-sandbox"); // it does not start as root otherwise
         }
         options.setAcceptInsecureCerts(true); // the cluster's CA is not in its store
+        options.setExperimentalOption(
+                "prefs", Map.of("download.default_directory", downloads.toString()));
         LoggingPreferences logs = new LoggingPreferences();
         logs.enable(LogType.BROWSER, Level.WARNING);
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
@@ -78,17 +82,17 @@ final class Browser implements AutoCloseable {
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    /** Clicks the first enabled button or link with this text, once there is one. */
+    /** Clicks the first enabled button or link with this text or label, once there is one. */
     void click(String text) throws InterruptedException {
         element(
-                        "//*[self::button or self::a][normalize-space()='%s'][not(@disabled)]"
+                        "//*[self::button or self::a][normalize-space()='%1$s' or @aria-label='%1$s'][not(@disabled)]"
                                 .formatted(text))
                 .click();
     }
 
     WebElement field(String label) throws InterruptedException {
         return element(
-                "//*[@id=//label[normalize-space()='%s']/@for or @aria-label='%s']"
+                "//*[not(self::section or self::table)][@id=//label[normalize-space()='%s']/@for or @aria-label='%s']"
                         .formatted(label, label));
     }
 
@@ -102,10 +106,51 @@ final class Browser implements AutoCloseable {
         field(label).findElement(By.xpath("option[normalize-space()='" + option + "']")).click();
     }
 
+    /** Toggles the checkbox whose label starts with this text. */
+    void toggle(String label) throws InterruptedException {
+        element("//label[starts-with(normalize-space(), '%s')]/input".formatted(label)).click();
+    }
+
+    /** Clicks a button, and waits for its form, which may load data first. */
+    void openForm(String button) throws InterruptedException {
+        click(button);
+        await("the form is open", () -> !all("dialog[open]").isEmpty());
+    }
+
+    /** Opens a form, types text into its fields, and submits it. */
+    void perform(String button, String... labelsAndTexts) throws InterruptedException {
+        openForm(button);
+        complete(labelsAndTexts);
+    }
+
+    /** Types text into the fields of the open form, and submits it. */
+    void complete(String... labelsAndTexts) throws InterruptedException {
+        for (int i = 0; i < labelsAndTexts.length; i += 2) {
+            type(labelsAndTexts[i], labelsAndTexts[i + 1]);
+        }
+        submit(text("dialog [type=submit]"));
+    }
+
+    /** Submits the open form, and returns the secret that is then shown. */
+    String submitForSecret(String button) throws InterruptedException {
+        click(button);
+        awaitText("dialog", "It is shown only now");
+        String secret = text("dialog pre");
+        submit("Close");
+        return secret;
+    }
+
     /** Clicks a dialog's button, and waits until the dialog has closed. */
     void submit(String button) throws InterruptedException {
         click(button);
-        await("the dialog is closed", () -> all("dialog").isEmpty());
+        await(
+                "the dialog is closed",
+                () -> {
+                    assertThat(button.equals("Cancel") ? "" : text("dialog [role=alert]"))
+                            .as("the form's error")
+                            .isEmpty();
+                    return all("dialog").isEmpty();
+                });
     }
 
     private WebElement element(String xpath) throws InterruptedException {
@@ -151,8 +196,21 @@ final class Browser implements AutoCloseable {
                 .toList();
     }
 
+    /** Saves the page as on a desktop and as on a phone, and checks that it fits the phone. */
+    void screenshots(String name) throws IOException, InterruptedException {
+        screenshot(ConsoleCluster.OUTPUT.resolve(name + ".png"));
+        resize(375, 740);
+        await(
+                name + " fits a phone",
+                () ->
+                        Boolean.TRUE.equals(
+                                evaluate("document.documentElement.scrollWidth <= innerWidth")));
+        screenshot(ConsoleCluster.OUTPUT.resolve(name + "-phone.png"));
+        resize(1280, 900);
+    }
+
     /** Saves the whole page, at its present width. */
-    void screenshot(Path file) throws IOException {
+    private void screenshot(Path file) throws IOException {
         int width = ((Number) evaluate("innerWidth")).intValue();
         int height = ((Number) evaluate("innerHeight")).intValue();
         resize(width, ((Number) evaluate("document.documentElement.scrollHeight")).intValue());

@@ -1,0 +1,194 @@
+// Forms that change mirrors, and fail them over.
+
+/** @import { MirrorPeer, MirrorStatus, RehearseMirror, SetMirror } from "contract" */
+/** @import { Values } from "../components/form.js" */
+import { connectedHostsNotice } from "../components/connected.js";
+import { namesField, rateField, sideBySide, textField, volumesField } from "../components/fields.js";
+import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { forceQuery, path, request } from "../core/api.js";
+import { duration, SECONDS, time } from "../core/format.js";
+import { html } from "../core/libraries.js";
+import { parseBytes, parseList, parseSeconds } from "../core/parse.js";
+import { detailLink } from "../core/router.js";
+
+const LOSING_ACCESS = "The next read or write there will fail. Detach the volumes first.";
+
+/** @param {MirrorStatus} [mirror] */
+async function mirrorFields(mirror) {
+  return [
+    await volumesField(mirror?.volumes),
+    sideBySide(
+      textField("RPO", "rpo", {
+        value: duration(mirror?.rpoSeconds ?? SECONDS.min),
+        hint: "The goal for the lag: 10 s to 7 d.",
+      }),
+      rateField(mirror?.bytesPerSecond),
+    ),
+  ];
+}
+
+/**
+ * @param {Values} values
+ * @returns {SetMirror}
+ */
+function mirrorSettings({ volumes, rpo, rate }) {
+  return { volumes: parseList(volumes), rpoSeconds: parseSeconds(rpo), bytesPerSecond: parseBytes(rate) ?? 0 };
+}
+
+/** @param {MirrorPeer[]} peers */
+export async function createMirror(peers) {
+  /** @type {MirrorStatus[]} */
+  const existing = await request("GET", "/v1/mirrors");
+  openForm({
+    title: "Create a mirror",
+    content: [
+      textField("Name", "name"),
+      sideBySide(namesField("Peer", "peer", peers), textField("Pool on the peer", "pool", { value: "default" })),
+      await mirrorFields(),
+    ],
+    submit: "Create",
+    change: (values) => ({
+      method: "PUT",
+      url: path`/v1/mirrors/${unusedName(values.name, existing)}`,
+      body: /** @satisfies {SetMirror} */ ({ peer: values.peer, pool: values.pool, ...mirrorSettings(values) }),
+    }),
+    confirmation: ({ name }) => `Created mirror ${name}.`,
+    next: ({ name }) => detailLink("mirrors", name),
+  });
+}
+
+/** @param {MirrorStatus} mirror */
+export async function editMirror(mirror) {
+  openForm({
+    title: `Edit mirror ${mirror.name}`,
+    content: await mirrorFields(mirror),
+    submit: "Save",
+    change: (values) => ({ method: "PUT", url: path`/v1/mirrors/${mirror.name}`, body: mirrorSettings(values) }),
+    confirmation: () => `Saved mirror ${mirror.name}.`,
+  });
+}
+
+/** @param {string} name */
+export function pauseMirror(name) {
+  openConfirmation({
+    verb: "Pause",
+    subject: `mirror ${name}`,
+    effect: "Transfers stop, and the lag grows.",
+    change: { method: "PUT", url: path`/v1/mirrors/${name}`, body: /** @satisfies {SetMirror} */ ({ paused: true }) },
+    done: "Paused",
+  });
+}
+
+/** @param {string} name */
+export function resumeMirror(name) {
+  openConfirmation({
+    verb: "Resume",
+    subject: `mirror ${name}`,
+    effect: "Transfers continue, unless the peer has paused them too.",
+    change: { method: "PUT", url: path`/v1/mirrors/${name}`, body: /** @satisfies {SetMirror} */ ({ paused: false }) },
+    done: "Resumed",
+  });
+}
+
+/** @param {string} name */
+export function syncMirror(name) {
+  openConfirmation({
+    verb: "Sync",
+    subject: `mirror ${name}`,
+    effect: "A point is taken now. It has arrived when the recovery point is this recent.",
+    change: { method: "POST", url: path`/v1/mirrors/${name}/sync` },
+    done: "Syncing",
+  });
+}
+
+/** @param {string} name */
+export function verifyMirror(name) {
+  openConfirmation({
+    verb: "Verify",
+    subject: `mirror ${name}`,
+    effect: "Both clusters read all data and compare hashes.",
+    change: { method: "POST", url: path`/v1/mirrors/${name}/verify` },
+    done: "Verifying",
+  });
+}
+
+/** @param {string} name */
+export function rehearseMirror(name) {
+  openForm({
+    title: `Rehearse mirror ${name}`,
+    content: textField("Suffix", "suffix", {
+      value: "-rehearsal",
+      hint: "Each volume is cloned from the newest point, with this appended to its name.",
+    }),
+    submit: "Rehearse",
+    change: ({ suffix }) => ({
+      method: "POST",
+      url: path`/v1/mirrors/${name}/rehearse`,
+      body: /** @satisfies {RehearseMirror} */ ({ suffix }),
+    }),
+    confirmation: () => `Cloned the volumes of ${name}.`,
+  });
+}
+
+/** @param {MirrorStatus} mirror */
+export async function failOverMirror({ name, peer, volumes }) {
+  openConfirmation({
+    verb: "Fail over",
+    subject: `mirror ${name}`,
+    effect: [
+      await connectedHostsNotice(volumes, LOSING_ACCESS),
+      html`<p>This cluster stops serving the volumes. Once ${peer} has every write, it becomes the source.</p>`,
+    ],
+    change: { method: "POST", url: path`/v1/mirrors/${name}/failover` },
+    done: "Failing over",
+    isDestructive: true,
+    typedName: name,
+  });
+}
+
+/** @param {MirrorStatus} mirror */
+export function promoteMirror({ name, peer, role, recoveryPoint }) {
+  const isForced = role !== "demoted";
+  openConfirmation({
+    verb: "Promote",
+    subject: `mirror ${name}`,
+    effect: isForced
+      ? `Do this only if ${peer} is lost. This cluster becomes the source, without the writes that ${peer} took after ${time(recoveryPoint)}. Stop its hosts if it still runs.`
+      : "This undoes the planned failover, and this cluster serves the volumes again.",
+    isDestructive: true,
+    typedName: name,
+    change: { method: "POST", url: path`/v1/mirrors/${name}/promote` + forceQuery(isForced) },
+    done: "Promoted",
+  });
+}
+
+/** @param {MirrorStatus} mirror */
+export async function resyncMirror({ name, peer, volumes }) {
+  openConfirmation({
+    verb: "Resync",
+    subject: `mirror ${name}`,
+    effect: [
+      await connectedHostsNotice(volumes, LOSING_ACCESS),
+      html`<p>The data of ${peer} replaces that of this cluster, which is kept in snapshots named before-resync-*.</p>`,
+    ],
+    change: { method: "POST", url: path`/v1/mirrors/${name}/resync` },
+    done: "Resyncing",
+    isDestructive: true,
+    typedName: name,
+  });
+}
+
+/** @param {MirrorStatus} mirror */
+export function deleteMirror({ name, peer, role }) {
+  const isForced = role !== "source";
+  const volumes = isForced ? "The copies become ordinary volumes, which hosts can use." : "The volumes are kept.";
+  openConfirmation({
+    verb: "Delete",
+    subject: `mirror ${name}`,
+    effect: `${volumes} Delete the mirror on ${peer} too. A new one starts with a full copy.`,
+    typedName: name,
+    change: { method: "DELETE", url: path`/v1/mirrors/${name}` + forceQuery(isForced) },
+    done: "Deleted",
+    next: "#/mirrors",
+  });
+}

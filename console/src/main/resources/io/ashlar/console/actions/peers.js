@@ -1,0 +1,64 @@
+// Forms that pair this cluster with another, for mirrors.
+
+/** @import { AddPeer, InvitePeer, MirrorPeer } from "contract" */
+import { linesField, textField } from "../components/fields.js";
+import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { path, request } from "../core/api.js";
+import { parseList } from "../core/parse.js";
+
+function peerFields() {
+  return [
+    textField("Name of the other cluster", "name"),
+    textField("Own addresses", "addresses", {
+      isOptional: true,
+      hint: "Only behind NAT: this cluster's API as the other one reaches it, as HOST:PORT.",
+    }),
+  ];
+}
+
+export async function invitePeer() {
+  /** @type {MirrorPeer[]} */
+  const existing = await request("GET", "/v1/mirror-peers");
+  // Inviting one of these again would revoke its token.
+  const paired = existing.filter(({ cluster }) => cluster);
+  openForm({
+    title: "Invite a cluster",
+    content: peerFields(),
+    submit: "Invite",
+    change: ({ name, addresses }) => ({
+      method: "POST",
+      url: path`/v1/mirror-peers/${unusedName(name, paired)}/invitation`,
+      body: /** @satisfies {InvitePeer} */ ({ addresses: addresses ? parseList(addresses) : undefined }),
+    }),
+    confirmation: ({ name }) => `Invited ${name}`,
+    secretUse: "Accept this invitation on the other cluster within a day, and keep it secret.",
+  });
+}
+
+export function acceptInvitation() {
+  openForm({
+    title: "Accept an invitation",
+    content: [linesField("Invitation", "invitation", { hint: "As the other cluster has shown it." }), peerFields()],
+    submit: "Accept",
+    change: ({ name, invitation, addresses }) => ({
+      method: "PUT",
+      url: path`/v1/mirror-peers/${name}`,
+      body: /** @satisfies {AddPeer} */ ({
+        invitationSecret: invitation,
+        addresses: addresses ? parseList(addresses) : undefined,
+      }),
+    }),
+    confirmation: ({ name }) => `Paired with ${name}.`,
+  });
+}
+
+/** @param {string} name */
+export function removePeer(name) {
+  openConfirmation({
+    verb: "Remove",
+    subject: `peer ${name}`,
+    effect: "Its token is revoked. Delete its mirrors first.",
+    change: { method: "DELETE", url: path`/v1/mirror-peers/${name}` },
+    done: "Removed",
+  });
+}

@@ -1,0 +1,92 @@
+// Forms that change pools.
+
+/** @import { CreatePool, Pool, PoolSettings } from "contract" */
+/** @import { Values } from "../components/form.js" */
+import { checkboxField, selectField, sideBySide, textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { ApiError, path } from "../core/api.js";
+import { parseCount } from "../core/parse.js";
+
+/** @param {Pick<Pool, "replicas" | "inSyncMin" | "placementGroups" | "compression">} pool */
+function poolFields({ replicas, inSyncMin, placementGroups, compression }) {
+  return [
+    sideBySide(
+      textField("Replicas", "replicas", { value: replicas, hint: "Each in its own failure domain." }),
+      textField("Minimum in sync", "inSyncMin", { value: inSyncMin, hint: "With fewer, writes wait." }),
+    ),
+    textField("Placement groups", "groups", {
+      value: placementGroups,
+      hint: "A power of two. It can only grow, and does so with the cluster.",
+    }),
+    selectField("Compression", "compression", [{ value: "none" }, { value: "lz4" }], compression),
+  ];
+}
+
+/**
+ * @param {Values} values
+ * @returns {PoolSettings}
+ */
+function poolSettings({ replicas, inSyncMin, groups, compression }) {
+  return {
+    replicas: parseCount(replicas),
+    inSyncMin: parseCount(inSyncMin),
+    placementGroups: parseCount(groups),
+    compression,
+  };
+}
+
+export function createPool() {
+  openForm({
+    title: "Create a pool",
+    content: [
+      textField("Name", "name"),
+      poolFields({ replicas: 3, inSyncMin: 2, placementGroups: 64, compression: "none" }),
+    ],
+    submit: "Create",
+    change: (values) => ({
+      method: "POST",
+      url: "/v1/pools",
+      body: /** @satisfies {CreatePool} */ ({ name: values.name, ...poolSettings(values) }),
+    }),
+    confirmation: ({ name }) => `Created pool ${name}.`,
+  });
+}
+
+/** @param {Pool} pool */
+export function editPool(pool) {
+  const minimum = pool.inSyncMinWanted ?? pool.inSyncMin;
+  openForm({
+    title: `Edit pool ${pool.name}`,
+    content: [poolFields({ ...pool, inSyncMin: minimum }), checkboxField("Allow less redundancy", "mayReduce")],
+    submit: "Save",
+    change: (values) => {
+      const { replicas, inSyncMin, placementGroups, compression } = poolSettings(values);
+      if ((Number(replicas) < pool.replicas || Number(inSyncMin) < minimum) && !values.mayReduce) {
+        throw new ApiError(
+          "invalid",
+          "the pool's data would survive fewer failures",
+          "allow less redundancy if you want that",
+        );
+      }
+      // Unchanged numbers are left out, because setting them needs format version 2.
+      const body = {
+        compression,
+        ...((replicas !== pool.replicas || inSyncMin !== minimum) && { replicas, inSyncMin }),
+        ...(placementGroups !== pool.placementGroups && { placementGroups }),
+      };
+      return { method: "PUT", url: path`/v1/pools/${pool.name}/settings`, body };
+    },
+    confirmation: () => `Saved pool ${pool.name}.`,
+  });
+}
+
+/** @param {string} name */
+export function deletePool(name) {
+  openConfirmation({
+    verb: "Delete",
+    subject: `pool ${name}`,
+    effect: "It must have no volumes, including those in the trash.",
+    change: { method: "DELETE", url: path`/v1/pools/${name}` },
+    done: "Deleted",
+  });
+}

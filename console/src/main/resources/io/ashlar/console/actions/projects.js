@@ -1,0 +1,77 @@
+// Forms that change projects.
+
+/** @import { CreateProject, Project, Quotas } from "contract" */
+/** @import { Values } from "../components/form.js" */
+import { sideBySide, textField } from "../components/fields.js";
+import { openConfirmation, openForm } from "../components/form.js";
+import { path } from "../core/api.js";
+import { exactBytes } from "../core/format.js";
+import { html } from "../core/libraries.js";
+import { parseBytes, parseCount } from "../core/parse.js";
+
+/** @param {Quotas} quotas */
+function quotaFields(quotas) {
+  const isOptional = true;
+  return [
+    html`<p>An empty quota is unlimited.</p>`,
+    textField("Capacity", "capacity", {
+      value: quotas.bytes == null ? "" : exactBytes(quotas.bytes),
+      isOptional,
+      hint: "The sum of the volumes' sizes, such as 10 TiB.",
+    }),
+    sideBySide(
+      textField("Volumes", "volumes", { value: quotas.volumes, isOptional }),
+      textField("Snapshots", "snapshots", { value: quotas.snapshots, isOptional }),
+      textField("Hosts", "hosts", { value: quotas.hosts, isOptional }),
+    ),
+  ];
+}
+
+/**
+ * @param {Values} values
+ * @returns {Quotas}
+ */
+function parseQuotas({ capacity, volumes, snapshots, hosts }) {
+  return {
+    bytes: parseBytes(capacity),
+    volumes: parseCount(volumes),
+    snapshots: parseCount(snapshots),
+    hosts: parseCount(hosts),
+  };
+}
+
+export function createProject() {
+  openForm({
+    title: "Create a project",
+    content: [textField("Name", "name", { hint: "Its tokens see only its own volumes and hosts." }), quotaFields({})],
+    submit: "Create",
+    change: (values) => ({
+      method: "POST",
+      url: "/v1/projects",
+      body: /** @satisfies {CreateProject} */ ({ name: values.name, quotas: parseQuotas(values) }),
+    }),
+    confirmation: ({ name }) => `Created project ${name}.`,
+  });
+}
+
+/** @param {Project} project */
+export function editQuotas({ name, quotas }) {
+  openForm({
+    title: `Quotas of ${name}`,
+    content: quotaFields(quotas),
+    submit: "Save",
+    change: (values) => ({ method: "PUT", url: path`/v1/projects/${name}/quotas`, body: parseQuotas(values) }),
+    confirmation: () => `Saved the quotas of ${name}.`,
+  });
+}
+
+/** @param {string} name */
+export function deleteProject(name) {
+  openConfirmation({
+    verb: "Delete",
+    subject: `project ${name}`,
+    effect: "Nothing may be left in it, including its tokens and its trash.",
+    change: { method: "DELETE", url: path`/v1/projects/${name}` },
+    done: "Deleted",
+  });
+}

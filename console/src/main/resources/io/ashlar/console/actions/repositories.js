@@ -1,0 +1,137 @@
+// Forms for backup repositories, and for restores from them.
+
+/** @import { BackupRepository, Pool, RepositoryCheck, RestoreBackup, SetBackupRepository, VolumeBackup } from "contract" */
+import { openMessage } from "../components/dialog.js";
+import { checkboxField, checklistField, linesField, namesField, sideBySide, textField } from "../components/fields.js";
+import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { showToast } from "../components/toast.js";
+import { ApiError, path, request } from "../core/api.js";
+import { count, time } from "../core/format.js";
+import { html } from "../core/libraries.js";
+import { parseList } from "../core/parse.js";
+
+const KEY_BYTES = 32;
+
+/** Puts a new key into the form, and downloads it as the key file that the command line reads. */
+function generateKey() {
+  const digits = [...crypto.getRandomValues(new Uint8Array(KEY_BYTES))].map((byte) =>
+    byte.toString(16).padStart(2, "0"),
+  );
+  const field = /** @type {HTMLTextAreaElement} */ (document.getElementById("field-key"));
+  // A second click downloads the same key, so that the user cannot keep the wrong file.
+  field.value = field.value.trim() || `ashlar-backup-key-1:${digits.join("")}`;
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([`${field.value}\n`], { type: "application/octet-stream" }));
+  link.download = "ashlar-backup.key";
+  link.click();
+  URL.revokeObjectURL(link.href);
+}
+
+export async function addRepository() {
+  /** @type {BackupRepository[]} */
+  const existing = await request("GET", "/v1/backup-repositories");
+  const isOptional = true;
+  openForm({
+    title: "Add a backup repository",
+    content: [
+      textField("Name", "name"),
+      textField("Location", "url", { hint: "s3://BUCKET/PREFIX, or a directory that every node has mounted." }),
+      sideBySide(
+        textField("S3 endpoint", "endpoint", { isOptional, hint: "A URL; empty for AWS." }),
+        textField("Region", "region", { isOptional }),
+      ),
+      sideBySide(
+        textField("Access key ID", "accessKeyId", { isOptional }),
+        textField("Secret access key", "secretAccessKey", { isOptional, isSecret: true }),
+      ),
+      linesField("CA certificate", "ca", {
+        isOptional,
+        hint: "In PEM format; only for an S3 server with a private CA.",
+      }),
+      linesField("Encryption key", "key", {
+        hint: "For existing backups, paste their key file. Without it, they cannot be restored once the cluster is lost.",
+      }),
+      html`<button type="button" @click=${generateKey}>Generate and download a key</button>`,
+      checkboxField("I have a copy of the key outside this cluster", "hasCopy", { isRequired: true }),
+    ],
+    submit: "Add",
+    change: ({ name, url, endpoint, region, accessKeyId, secretAccessKey, ca, key }) => ({
+      method: "PUT",
+      url: path`/v1/backup-repositories/${unusedName(name, existing)}`,
+      body: /** @satisfies {SetBackupRepository} */ ({
+        url,
+        endpoint: endpoint || undefined,
+        region: region || undefined,
+        accessKeyId: accessKeyId || undefined,
+        secretAccessKey: secretAccessKey || undefined,
+        keySecret: key,
+        caCertificates: ca || undefined,
+      }),
+    }),
+    confirmation: ({ name }) => `Added repository ${name}. Check that every node reaches it.`,
+  });
+}
+
+/** @param {string} name */
+export async function checkRepository(name) {
+  showToast(`Checking repository ${name} from every node…`, "info");
+  /** @type {RepositoryCheck[]} */
+  const checks = await request("GET", path`/v1/backup-repositories/${name}/check`);
+  openMessage(
+    `Repository ${name}`,
+    checks.map(
+      ({ node, problem }) =>
+        html`<p class="notice ${problem ? "critical" : "good"}">Node ${node}: ${problem ?? "can read and write"}</p>`,
+    ),
+  );
+}
+
+/** @param {string} name */
+export function removeRepository(name) {
+  openConfirmation({
+    verb: "Remove",
+    subject: `repository ${name}`,
+    effect: "Its backups are kept, but the cluster forgets its key. A restore then needs your key file.",
+    change: { method: "DELETE", url: path`/v1/backup-repositories/${name}` },
+    done: "Removed",
+    typedName: name,
+  });
+}
+
+/**
+ * @param {string} repository
+ * @param {VolumeBackup} backup
+ */
+export async function restoreBackup(repository, backup) {
+  /** @type {Pool[]} */
+  const pools = await request("GET", "/v1/pools");
+  const names = Object.keys(backup.volumes);
+  openForm({
+    title: `Restore the backup of ${time(backup.time)}`,
+    content: [
+      html`<p>This creates new volumes. They can be used at once, and fill in the background.</p>`,
+      checklistField("Volumes", "volumes", names, names),
+      textField("Suffix", "suffix", { value: ".restored", isOptional: true, hint: "Appended to each name." }),
+      namesField("Pool", "pool", pools, "default"),
+    ],
+    submit: "Restore",
+    change: ({ volumes, suffix, pool }) => {
+      if (!volumes) {
+        throw new ApiError("invalid", "no volume is selected", "select at least one");
+      }
+      return {
+        method: "POST",
+        url: "/v1/restores",
+        body: /** @satisfies {RestoreBackup} */ ({
+          repository,
+          backup: backup.id,
+          volumes: parseList(volumes),
+          suffix: suffix || undefined,
+          pool,
+        }),
+      };
+    },
+    confirmation: ({ volumes }) => `Restoring ${count(parseList(volumes).length, "volume")}.`,
+    next: () => "#/backups",
+  });
+}

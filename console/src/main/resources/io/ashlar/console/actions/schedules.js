@@ -1,0 +1,60 @@
+// Forms that change snapshot schedules.
+
+/** @import { Schedule, SetSchedule } from "contract" */
+import { checkboxField, periodFields, textField, volumesField } from "../components/fields.js";
+import { openConfirmation, openForm, unusedName } from "../components/form.js";
+import { ApiError, path, request } from "../core/api.js";
+import { count, SECONDS } from "../core/format.js";
+import { nothing } from "../core/libraries.js";
+import { parseCount, parseList, parseSeconds } from "../core/parse.js";
+
+/** @param {Schedule} [schedule] a new one if absent */
+export async function editSchedule(schedule) {
+  /** @type {Schedule[]} */
+  const existing = await request("GET", "/v1/schedules");
+  openForm({
+    title: schedule ? `Edit schedule ${schedule.name}` : "Create a schedule",
+    content: [
+      schedule ? nothing : textField("Name", "name", { hint: "The names of its snapshots start with it." }),
+      await volumesField(schedule?.volumes),
+      periodFields(schedule ?? { everySeconds: SECONDS.h, atSeconds: 0 }),
+      textField("Keep", "keep", {
+        value: schedule?.keep ?? 24,
+        hint: "Snapshots per volume. Older ones are deleted when the next is taken.",
+      }),
+      schedule ? checkboxField("Allow a lower number, which deletes snapshots", "mayDelete") : nothing,
+    ],
+    submit: "Save",
+    change: ({ name, volumes, every, at, keep, mayDelete }) => {
+      if (schedule && Number(keep) < schedule.keep && !mayDelete) {
+        throw new ApiError(
+          "invalid",
+          `this deletes up to ${count(schedule.keep - Number(keep), "snapshot")} of each volume`,
+          "allow a lower number if you want that",
+        );
+      }
+      return {
+        method: "PUT",
+        url: path`/v1/schedules/${schedule?.name ?? unusedName(name, existing)}`,
+        body: /** @satisfies {SetSchedule} */ ({
+          volumes: parseList(volumes),
+          everySeconds: parseSeconds(every),
+          atSeconds: parseSeconds(at),
+          keep: parseCount(keep),
+        }),
+      };
+    },
+    confirmation: ({ name }) => `Saved schedule ${schedule?.name ?? name}.`,
+  });
+}
+
+/** @param {string} name */
+export function deleteSchedule(name) {
+  openConfirmation({
+    verb: "Delete",
+    subject: `schedule ${name}`,
+    effect: "Its snapshots are kept.",
+    change: { method: "DELETE", url: path`/v1/schedules/${name}` },
+    done: "Deleted",
+  });
+}

@@ -1,0 +1,44 @@
+// The pools and their settings.
+
+/** @import { Pool } from "contract" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { createPool, deletePool, editPool } from "../actions/pools.js";
+import { setQos } from "../actions/qos.js";
+import { Table } from "../components/table.js";
+import { action, pageHeading } from "../components/widgets.js";
+import { number, qosLimits } from "../core/format.js";
+import { html } from "../core/libraries.js";
+
+/** @type {Table<Pool>} */
+const table = new Table({
+  noun: "pools",
+  key: ({ id }) => id,
+  columns: [
+    { title: "Pool", cell: ({ name }) => html`<strong>${name}</strong>`, sortKey: ({ name }) => name },
+    { title: "Replicas", kind: "number", cell: ({ replicas }) => replicas },
+    { title: "Minimum in sync", kind: "number", cell: ({ inSyncMin }) => inSyncMin },
+    { title: "Placement groups", kind: "number", cell: ({ placementGroups }) => number(placementGroups) },
+    { title: "Volumes", kind: "number", cell: ({ volumes }) => number(volumes) },
+    { title: "Compression", cell: ({ compression }) => compression },
+    { title: "QoS limits", cell: ({ qos }) => qosLimits(qos) },
+    {
+      title: "Actions",
+      kind: "buttons",
+      cell: (pool) => [
+        action("Edit", () => editPool(pool), { subject: pool.name, needsAdmin: true }),
+        action("QoS", () => setQos("pools", pool), { subject: pool.name }),
+        action("Delete", () => deletePool(pool.name), { subject: pool.name, needsAdmin: true, style: "danger" }),
+      ],
+    },
+  ],
+});
+
+/** @type {Page} */
+export function poolsPage({ poller }) {
+  /** @type {Resource<Pool[]>} */
+  const pools = poller.poll("/v1/pools");
+  return () =>
+    html`${pageHeading("Pools", action("Create pool", createPool, { style: "primary", needsAdmin: true }))}
+      <div class="card">${table.renderLoaded(pools)}</div>`;
+}

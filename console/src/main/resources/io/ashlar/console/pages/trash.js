@@ -1,0 +1,45 @@
+// Deleted volumes that can still be restored.
+
+/** @import { TrashedVolume } from "contract" */
+/** @import { Resource } from "../core/polling.js" */
+/** @import { Page } from "../core/router.js" */
+import { purgeVolume, restoreVolume } from "../actions/volumes.js";
+import { compare, Table } from "../components/table.js";
+import { action, labelChips, labelTexts, pageHeading } from "../components/widgets.js";
+import { bytes, time } from "../core/format.js";
+import { html } from "../core/libraries.js";
+
+/** @type {Table<TrashedVolume>} */
+const table = new Table({
+  noun: "deleted volumes",
+  empty: "The trash is empty.",
+  key: (volume) => volume.id,
+  searchText: ({ name, pool, labels }) => [name, pool, ...labelTexts(labels)].join(" "),
+  columns: [
+    {
+      title: "Name",
+      kind: "text",
+      cell: ({ name, labels }) => html`<strong>${name}</strong> ${labelChips(labels)}`,
+      sortKey: ({ name }) => name,
+    },
+    { title: "Size", kind: "number", cell: (volume) => bytes(volume.bytes), sortKey: (volume) => volume.bytes },
+    { title: "Pool", cell: ({ pool }) => pool },
+    { title: "Deleted", kind: "time", cell: ({ deleted }) => time(deleted), sortKey: ({ deleted }) => deleted },
+    { title: "Kept until", kind: "time", cell: ({ until }) => time(until), sortKey: ({ until }) => until },
+    {
+      title: "Actions",
+      kind: "buttons",
+      cell: (volume) => [
+        action("Restore", () => restoreVolume(volume), { subject: volume.name }),
+        action("Purge", () => purgeVolume(volume), { subject: volume.name, style: "danger" }),
+      ],
+    },
+  ],
+});
+
+/** @type {Page} */
+export function trashPage({ poller }) {
+  /** @type {Resource<TrashedVolume[]>} */
+  const volumes = poller.poll("/v1/trash", { onData: (all) => all.sort((a, b) => compare(b.deleted, a.deleted)) });
+  return () => html`${pageHeading("Trash")}<div class="card">${table.renderLoaded(volumes)}</div>`;
+}

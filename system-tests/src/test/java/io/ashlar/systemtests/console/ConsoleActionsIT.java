@@ -1,0 +1,435 @@
+package io.ashlar.systemtests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ashlar.common.NvmeKey;
+import io.ashlar.common.Secret;
+import io.ashlar.systemtests.iscsi.IscsiSession;
+import io.ashlar.systemtests.iscsi.LoginRefused;
+import io.ashlar.systemtests.iscsi.ScsiCommand;
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The console's forms, each checked by its effect on the cluster or on a host. */
+@Tag("console")
+@Tag("needs.chromium-driver")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ConsoleActionsIT {
+    private static final String HOST = "iqn.1991-05.com.microsoft:büro-pc";
+    private static final int WRITTEN_BYTES = 256 << 10;
+
+    @TempDir private static Path directory;
+    private static ConsoleCluster cluster;
+    private static Browser browser;
+    private static String target;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new ConsoleCluster(directory.resolve("actions"), 1);
+        cluster.start("--devices=2");
+        target = cluster.ashlar("status").path("target").asString();
+        browser = new Browser(ConsoleCluster.NETWORK, directory);
+        browser.open(cluster.url(""));
+        cluster.logIn(browser, "alice", "admin");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try (Browser _ = browser) {
+            cluster.close();
+        }
+    }
+
+    /** A page may ask for its object between the deletion and the next page. */
+    @AfterEach
+    void theBrowserHasLoggedNoError() {
+        assertThat(browser.takeErrors())
+                .allMatch(error -> error.matches(".*/v1/(volumes/|hosts/|snapshots\\?).* 404.*"));
+    }
+
+    private static SessionOptions session(String host) {
+        return SessionOptions.of(cluster.nodes.portal(1), target).withInitiatorName(host);
+    }
+
+    private static MultipathClient connect(int lun) throws Exception {
+        return MultipathClient.open(List.of(session(HOST)), lun, MultipathOptions.DEFAULT);
+    }
+
+    private static byte[] filled(int value) {
+        byte[] data = new byte[WRITTEN_BYTES];
+        Arrays.fill(data, (byte) value);
+        return data;
+    }
+
+    private static void assertHolds(int lun, int value) throws Exception {
+        try (MultipathClient host = connect(lun)) {
+            assertThat(host.read(0, WRITTEN_BYTES / host.blockBytes())).isEqualTo(filled(value));
+        }
+    }
+
+    private static void show(String page, String text) throws Exception {
+        browser.open(cluster.url(page));
+        browser.awaitText("main", text);
+    }
+
+    @Test
+    @Order(1)
+    void aPastedInitiatorNameMatchesItsHostAndTheVolumePageSaysHowToAttach() throws Exception {
+        show("hosts", "Host groups");
+        browser.perform("Add host", "IQN or NQN", "## DO NOT EDIT\nInitiatorName=" + HOST + "\n");
+        cluster.ashlar("volume", "create", "db", "--size", "64MiB");
+        cluster.ashlar("volume", "map", "db", "InitiatorName=" + HOST, "--lun", "7");
+        try (MultipathClient host = connect(7)) {
+            host.write(0, filled(1));
+            show("volumes/db", "Used 256 KiB");
+            browser.awaitText("[aria-label=Attach]", "iscsiadm -m node -T " + target + " --login");
+            String wwn =
+                    browser.text("[aria-label=Attach]")
+                            .replaceFirst(".*WWN naa\\.(\\w{32}) .*", "$1");
+            assertThat(
+                            HexFormat.of()
+                                    .formatHex(
+                                            host.execute(ScsiCommand.inquiryPage(7, 0x83, 1024))
+                                                    .dataIn()))
+                    .contains(wwn);
+            assertThat(browser.text("pre"))
+                    .contains(
+                            "dm-uuid-mpath-3" + wwn,
+                            "nvme connect-all -t tcp -a " + ConsoleCluster.NETWORK + "1 ");
+        }
+    }
+
+    @Test
+    @Order(2)
+    void warnsOfConnectedHostsAndRestoresFromTheTrash() throws Exception {
+        cluster.ashlar("cluster", "set", "--trash", "2d");
+        try (var _ = connect(7);
+                var _ = IscsiSession.login(session("iqn.2001-04.org.example:unrelated"))) {
+            browser.openForm("Delete");
+            assertThat(browser.text("dialog"))
+                    .contains("1 host with access is connected", HOST, "trash for 2 d");
+            browser.type("Type db to confirm", "bd");
+            browser.click("Delete");
+            browser.awaitText("dialog", "That is another name");
+            browser.screenshots("delete");
+        }
+        browser.complete("Type db to confirm", "db");
+
+        cluster.ashlar("volume", "create", "scratch", "--size", "64MiB");
+        show("volumes/scratch", "Map the volume first");
+        browser.openForm("Delete");
+        assertThat(browser.text("dialog")).contains("No host with access is connected");
+        browser.complete("Type scratch to confirm", "scratch");
+
+        show("trash", "Kept until");
+        browser.screenshots("trash");
+        browser.perform("Purge scratch", "Type scratch to confirm", "scratch");
+        browser.perform("Restore db");
+        assertThat(cluster.get("trash")).isEmpty();
+        assertHolds(7, 1);
+    }
+
+    @Test
+    @Order(3)
+    void rollsBackAndLimitsAVolume() throws Exception {
+        show("volumes/db", "Mappings");
+        browser.perform("Snapshot", "Snapshot name", "monday");
+        try (MultipathClient host = connect(7)) {
+            host.write(0, filled(2));
+            browser.openForm("Roll back monday");
+            assertThat(browser.text("dialog")).contains(HOST, "Unmount it first");
+        }
+        browser.complete("Type db to confirm", "db");
+        assertHolds(7, 1);
+        assertThat(cluster.get("snapshots?volume=db")).hasSize(2);
+
+        browser.openForm("QoS");
+        browser.type("Throughput limit", "100");
+        browser.click("Save");
+        browser.awaitText("dialog", "'100' is not a size. Write it like 100 MiB");
+        browser.complete("IOPS limit", "2000", "Throughput limit", "1.5 GiB/s");
+        browser.awaitText(".facts", "2,000 IOPS, 1.5 GiB/s");
+        browser.screenshots("volume-attach");
+        browser.perform("QoS", "IOPS limit", "");
+        assertThat(cluster.get("volumes/db").at("/qos/bytesPerSecond").asLong())
+                .isEqualTo(3L << 29);
+        browser.awaitText(".facts", "QoS limits 1.5 GiB/s");
+        browser.perform("QoS", "Throughput limit", "");
+        browser.awaitText(".facts", "QoS limits None");
+    }
+
+    @Test
+    @Order(4)
+    void schedulesSnapshots() throws Exception {
+        show("schedules", "No schedules");
+        browser.openForm("Create schedule");
+        browser.type("Filter", "d");
+        assertThat(browser.text(".checklist")).isEqualTo("db");
+        browser.toggle("db");
+        browser.complete("Name", "nightly", "Every", "1 d", "At", "02:30", "Keep", "30");
+
+        browser.openForm("Create schedule");
+        browser.type("Name", "nightly");
+        browser.click("Save");
+        browser.awaitText("dialog", "The name nightly is in use");
+        browser.submit("Cancel");
+
+        browser.openForm("Edit nightly");
+        browser.type("Keep", "7");
+        browser.click("Save");
+        browser.awaitText("dialog", "This deletes up to 23 snapshots");
+        browser.screenshots("schedules");
+        browser.toggle("Allow a lower number");
+        browser.complete();
+        browser.awaitText("tbody", "nightly db 1 d 7");
+        assertThat(cluster.get("schedules").at("/0/atSeconds").asInt()).isEqualTo(9000);
+        browser.perform("Delete nightly");
+        browser.awaitText("main", "No schedules");
+    }
+
+    @Test
+    @Order(5)
+    void backsUpAndRestores() throws Exception {
+        String location = Files.createDirectory(directory.resolve("repository")).toString();
+        show("backups", "No repositories");
+        browser.openForm("Add repository");
+        browser.click("Generate and download a key");
+        browser.toggle("I have a copy");
+        browser.screenshots("repository-form");
+        browser.complete("Name", "offsite", "Location", location);
+        browser.openForm("Check offsite");
+        assertThat(browser.text("dialog")).contains("Node 3: can read and write");
+        browser.submit("Close");
+
+        browser.openForm("Create policy");
+        browser.toggle("db");
+        browser.complete("Name", "manual", "Every", "0");
+        browser.perform("Run manual");
+        browser.awaitText("[aria-label=Policies]", "Backed up");
+        browser.perform("Verify manual");
+        browser.await(
+                "the verification", () -> !browser.text("[aria-label=Policies]").contains("Never"));
+        browser.screenshots("backups");
+        browser.openForm("Edit manual");
+        browser.screenshots("policy-form");
+        browser.complete("Monthly", "12");
+        assertThat(cluster.get("backup-policies/manual").path("keepMonthly").asInt()).isEqualTo(12);
+
+        browser.click("Browse and restore");
+        browser.openForm("Restore");
+        browser.screenshots("restore");
+        browser.complete();
+        cluster.ashlar("volume", "map", "db.restored", HOST, "--lun", "8");
+        assertHolds(8, 1);
+        browser.awaitText("main", "No restores in progress");
+        browser.perform("Delete manual");
+        browser.perform("Remove offsite", "Type offsite to confirm", "offsite");
+        browser.awaitText("main", "No repositories");
+
+        Path key = directory.resolve("ashlar-backup.key");
+        assertThat(key).exists();
+        cluster.ashlar(
+                "backup", "repository", "add", "again", location, "--key-file", key.toString());
+        assertThat(cluster.get("backup-repositories/again/backups")).isNotEmpty();
+    }
+
+    @Test
+    @Order(6)
+    void groupsHosts() throws Exception {
+        cluster.ashlar("volume", "create", "shared", "--size", "64MiB");
+        show("hosts", "No host groups");
+        browser.perform("Create host group", "Name", "office");
+        browser.perform("Add member office");
+        show("volumes/shared", "Mappings");
+        browser.openForm("Map");
+        browser.choose("Map to", "Host group office");
+        browser.complete("LUN", "9");
+        assertHolds(9, 0);
+        show("hosts", "office " + HOST + " shared LUN 9");
+        browser.screenshots("host-groups");
+
+        browser.perform("Remove member office");
+        assertThat(cluster.get("host-groups/office").path("hosts")).isEmpty();
+        show("volumes/shared", "Mappings");
+        browser.perform("Unmap Host group office");
+        show("hosts", "Host groups");
+        browser.perform("Delete office");
+        browser.awaitText("main", "No host groups");
+    }
+
+    private static String nvmeKey(NvmeKey.Kind kind, int value) {
+        return new NvmeKey(kind, 1, Secret.of(Arrays.copyOf(filled(value), 32))).reveal();
+    }
+
+    @Test
+    @Order(7)
+    void securesFencesAndDeletesAHost() throws Exception {
+        String nqn = "nqn.2014-08.org.example:büro-pc";
+        show("hosts", "Host groups");
+        browser.click(HOST);
+        browser.perform("Set CHAP", "Secret", "tell-nobody-1", "Mutual secret", "tell-nobody-2");
+        assertThatThrownBy(() -> IscsiSession.login(session(HOST)))
+                .isInstanceOf(LoginRefused.class);
+        browser.perform(
+                "Set DH-HMAC-CHAP",
+                "Secret",
+                nvmeKey(NvmeKey.Kind.DHCHAP, 1),
+                "Mutual secret",
+                nvmeKey(NvmeKey.Kind.DHCHAP, 2));
+        browser.perform("Set TLS", "Secret", nvmeKey(NvmeKey.Kind.TLS, 3));
+        browser.perform("Add NQN", "NQN", nqn);
+        browser.perform("Fence");
+        browser.awaitText("main", "This host is fenced");
+        assertThat(browser.text("main"))
+                .contains("CHAP iSCSI Mutual", "CHAP NVMe Mutual", "TLS NVMe Required", nqn);
+        browser.screenshots("host");
+
+        browser.perform("Unfence");
+        browser.perform("Remove " + nqn);
+        browser.openForm("Remove CHAP");
+        browser.click("Remove");
+        browser.awaitText("dialog", "lose its iSCSI disks");
+        assertThat(browser.takeErrors()).singleElement().asString().contains("409");
+        browser.toggle("Force");
+        browser.complete();
+        browser.perform("Remove TLS");
+        browser.perform("Remove DH-HMAC-CHAP");
+        assertHolds(7, 1);
+        assertThat(cluster.get("audit").toString())
+                .doesNotContain("nobody", "DHHC", "NVMeTLSkey", "backup-key");
+
+        browser.perform("Unmap db");
+        browser.perform("Unmap db.restored");
+        browser.perform("Delete");
+        assertThat(cluster.get("hosts")).isEmpty();
+    }
+
+    @Test
+    @Order(8)
+    void changesPools() throws Exception {
+        show("pools", "Minimum in sync");
+        browser.perform("Create pool", "Name", "bulk", "Placement groups", "4");
+        browser.openForm("Edit bulk");
+        browser.type("Replicas", "2");
+        browser.choose("Compression", "lz4");
+        browser.click("Save");
+        browser.awaitText("dialog", "survive fewer failures");
+        browser.toggle("Allow less redundancy");
+        browser.complete();
+        browser.perform("QoS bulk", "IOPS limit", "500");
+        browser.awaitText("tbody", "lz4 500 IOPS");
+        assertThat(cluster.get("pools/bulk").path("replicas").asInt()).isEqualTo(2);
+        browser.screenshots("pools");
+        browser.perform("Delete bulk");
+        assertThat(cluster.get("pools")).hasSize(1);
+    }
+
+    @Test
+    @Order(9)
+    void drainsNodesAndDisksAndControlsJobs() throws Exception {
+        show("nodes", "Disks");
+        browser.perform("Cordon node 2");
+        browser.awaitText("tbody", "Node 2 Up Cordoned");
+        browser.perform("Uncordon node 2");
+        assertThat(cluster.get("nodes/2").path("adminState").asString()).isEqualTo("ACTIVE");
+        String disk = "disk " + cluster.get("nodes/2").at("/devices/0/id").asString();
+        browser.perform("Drain " + disk);
+        assertThat(cluster.get("nodes/2").at("/devices/0/draining").asBoolean()).isTrue();
+        // Three replicas need all three nodes, so this job stays open.
+        browser.perform("Drain node 3");
+        browser.awaitText("tbody", "Node 3 Up Draining");
+        browser.screenshots("drain");
+        browser.perform("Uncordon " + disk);
+        assertThat(cluster.get("nodes/2").at("/devices/0/draining").asBoolean(false)).isFalse();
+
+        String job = "job " + jobs("DRAIN").getLast().path("id").asLong();
+        show("jobs", "Progress");
+        browser.perform("Pause " + job);
+        browser.awaitText("tbody", "Node 3 Paused");
+        browser.screenshots("jobs-paused");
+        browser.perform("Resume " + job);
+        browser.awaitText("tbody", "Node 3 Running");
+        browser.perform("Cancel " + job);
+        browser.awaitText("tbody", "Node 3 Cancelled");
+        browser.perform("Rebalance");
+        assertThat(cluster.get("audit").toString()).contains("started a REBALANCE job");
+        browser.openForm("Scrub");
+        browser.toggle("Deep");
+        browser.complete();
+        assertThat(jobs("SCRUB").getLast().path("deep").asBoolean()).isTrue();
+    }
+
+    private static List<JsonNode> jobs(String kind) throws Exception {
+        return cluster.get("jobs")
+                .valueStream()
+                .filter(job -> job.path("kind").asString().equals(kind))
+                .toList();
+    }
+
+    @Test
+    @Order(10)
+    void aProjectsTokenWorksWithinItsProjectUntilItIsRevoked() throws Exception {
+        show("access", "No projects");
+        browser.perform("Create project", "Name", "acme", "Capacity", "1 TiB");
+        browser.perform("Quotas acme", "Volumes", "20");
+        browser.awaitText("[aria-label=Projects]", "0 B of 1 TiB 0 of 20");
+        browser.openForm("Create token");
+        browser.type("Name", "dana");
+        browser.choose("Role", "operator");
+        browser.choose("Project", "acme");
+        String secret = browser.submitForSecret("Create");
+        browser.screenshots("access");
+
+        browser.click("Log out");
+        browser.type("API token", secret);
+        browser.click("Log in");
+        browser.awaitText("header", "Project acme");
+        assertThat(browser.text("nav"))
+                .isEqualTo("Volumes Hosts Schedules Trash Jobs Access Audit log");
+        show("volumes", "There are no volumes yet");
+        browser.perform("Create volume", "Name", "db", "Size", "1 GiB");
+        browser.awaitText("main", "iSCSI target");
+        browser.screenshots("project");
+        browser.perform("Delete", "Type db to confirm", "db");
+        show("trash", "Kept until");
+        browser.perform("Purge db", "Type db to confirm", "db");
+        show("hosts", "No host groups");
+        show("schedules", "No schedules");
+        show("jobs", "No jobs");
+        show("audit", "Created volume db");
+
+        browser.click("Log out");
+        cluster.logIn(browser, "bob", "admin");
+        show("access", "acme:dana");
+        browser.openForm("Revoke alice");
+        assertThat(browser.text("dialog")).contains("revoked too: acme:dana");
+        browser.toggle("Keep those tokens");
+        browser.complete();
+        browser.perform("Revoke acme:dana");
+        assertThat(cluster.get("tokens").findValuesAsString("name"))
+                .contains("bob")
+                .doesNotContain("alice", "acme:dana");
+        browser.perform("Delete acme");
+        browser.awaitText("main", "No projects");
+        assertThat(cluster.get("volumes/db").path("bytes").asLong()).isEqualTo(64 << 20);
+        show("audit", "Deleted project acme");
+        browser.screenshots("audit-actions");
+    }
+}
