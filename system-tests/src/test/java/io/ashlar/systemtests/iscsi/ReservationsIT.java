@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Persistent reservations of two hosts that come by different nodes of real processes. That they
- * outlive all nodes is shown by {@code SgPersistIT}.
+ * Reservations of hosts that are connected to different nodes. {@code SgPersistIT} shows that
+ * persistent ones survive a restart of all nodes.
  */
 @Order(46)
 @ExtendWith(WithCluster.class)
@@ -32,6 +32,8 @@ final class ReservationsIT {
     private static final int CLEAR = 3;
     private static final int PREEMPT_AND_ABORT = 5;
     private static final int REGISTER_AND_IGNORE = 6;
+    private static final int RESERVE_6 = 0x16;
+    private static final int RELEASE_6 = 0x17;
     private static final int READ_KEYS = 0;
     private static final int READ_RESERVATION = 1;
     private static final int RESERVATIONS_PREEMPTED = 0x2A03;
@@ -90,6 +92,13 @@ final class ReservationsIT {
         void good(int action, int type, long reservationKey, long actionKey) throws Exception {
             ScsiResult result = out(action, type, reservationKey, actionKey);
             assertThat(result.isGood()).as("action %s: %s", action, result).isTrue();
+        }
+
+        /** Sends a command that has only an operation code. */
+        int statusOf(int opcode) throws Exception {
+            byte[] cdb = new byte[16];
+            cdb[0] = (byte) opcode;
+            return run(new ScsiCommand(lun, cdb, new byte[0], 0)).status();
         }
 
         void register() throws Exception {
@@ -191,6 +200,42 @@ final class ReservationsIT {
                 assertThat(holder.reads()).isTrue();
             }
         }
+    }
+
+    @Test
+    void reserve6HoldsOnEveryNodeUntilReleaseResetOrDisconnect(DevCluster cluster)
+            throws Exception {
+        // Protects hosts that lock a whole volume, as ESXi does without COMPARE AND WRITE.
+        int lun = cluster.volume("reserve6", "64MiB");
+        try (Host first = new Host(cluster, 1, "first", lun, 0);
+                Host second = new Host(cluster, 2, "second", lun, 0)) {
+            assertThat(first.statusOf(RESERVE_6)).isEqualTo(ScsiResult.GOOD);
+            for (int owner = 1; owner <= DevCluster.NODES; owner++) {
+                cluster.own(owner, "reserve6");
+                assertReserved(first, second);
+            }
+            assertThat(first.statusOf(RELEASE_6)).isEqualTo(ScsiResult.GOOD);
+            assertThat(second.statusOf(RESERVE_6)).isEqualTo(ScsiResult.GOOD);
+            assertReserved(second, first);
+
+            first.session.reset(lun, PATIENCE);
+            assertThat(first.statusOf(RESERVE_6)).isEqualTo(ScsiResult.GOOD);
+            assertReserved(first, second);
+
+            first.session.close();
+            Waiting.until(
+                    "the reservation ends with its session", PATIENCE, () -> second.writes(3));
+        }
+    }
+
+    private static void assertReserved(Host holder, Host other) throws Exception {
+        // A RELEASE from another host succeeds and has no effect.
+        assertThat(other.statusOf(RELEASE_6)).isEqualTo(ScsiResult.GOOD);
+        assertThat(other.statusOf(RESERVE_6)).isEqualTo(ScsiResult.RESERVATION_CONFLICT);
+        assertThat(other.writes(1)).isFalse();
+        assertThat(other.reads()).isFalse();
+        assertThat(holder.writes(2)).isTrue();
+        assertThat(holder.reads()).isTrue();
     }
 
     @Test

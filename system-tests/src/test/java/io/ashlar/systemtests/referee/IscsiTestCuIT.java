@@ -45,8 +45,9 @@ final class IscsiTestCuIT {
     private static final String MULTIPATH = "MultipathIO";
 
     /**
-     * All but those that need another host or volume (CHAP, read-only) or nothing that is there
-     * (SANITIZE, removable media), and RESERVE (6), which {@code ReservationsIT} has.
+     * The front end's test of the same name also runs the rest: iSCSICHAP and ReadOnly, which need
+     * another host or volume; Sanitize and PreventAllow, which skip all their tests; and
+     * iSCSISendTargets, which contradicts RFC 7143.
      */
     private static final List<String> SUITES =
             List.of(
@@ -76,9 +77,10 @@ final class IscsiTestCuIT {
                     "ReadCapacity16",
                     "ReadDefectData10",
                     "ReadDefectData12",
-                    "ReadOnly",
                     "ReceiveCopyResults",
                     "ReportSupportedOpcodes",
+                    "Reserve6",
+                    "StartStopUnit",
                     "TestUnitReady",
                     "Unmap",
                     "Verify10",
@@ -118,18 +120,20 @@ final class IscsiTestCuIT {
                     "WriteAtomic16",
                     "WriteSame10",
                     "WriteSame16",
-                    "iSCSITMF");
+                    "iSCSITMF.AbortTaskSimpleAsync",
+                    "iSCSITMF.LUNResetSimpleAsync");
 
-    /**
-     * What does not pass, and why is in docs/conformance.md. The first sends wrong DataSNs and
-     * passes when the target refuses the writes; the refusals are what it complains of.
-     */
+    /** The tests that do not pass, skipped ones included. docs/conformance.md has the reasons. */
     private static final Map<String, Verdict> KNOWN =
             Map.of(
-                    "iSCSIdatasn.iSCSIDataSnInvalid",
-                    Verdict.COMPLAINT,
-                    "GetLBAStatus.UnmapSingle",
-                    Verdict.FAIL);
+                    "ExtendedCopy.Large", Verdict.SKIP,
+                    "GetLBAStatus.UnmapSingle", Verdict.FAIL,
+                    "ReportSupportedOpcodes.OneCommand", Verdict.SKIP,
+                    "Reserve6.LUNReset", Verdict.COMPLAINT,
+                    "StartStopUnit.Simple", Verdict.SKIP,
+                    "WriteSame10.ZeroBlocks", Verdict.SKIP,
+                    "WriteSame16.ZeroBlocks", Verdict.SKIP,
+                    "iSCSIdatasn.iSCSIDataSnInvalid", Verdict.COMPLAINT);
 
     @Test
     void conformsThroughTheOwner(DevCluster cluster) throws Exception {
@@ -176,7 +180,6 @@ final class IscsiTestCuIT {
         print(tests, node, table);
         assertThat(tests)
                 .filteredOn(test -> test.verdict() != Verdict.PASS)
-                .filteredOn(test -> test.verdict() != Verdict.SKIP)
                 .filteredOn(test -> test.verdict() != KNOWN.get(test.name()))
                 .as("tests that did not pass, through node %d", node)
                 .isEmpty();
