@@ -54,7 +54,7 @@ final class ClusterChangesIT {
 
     private static final Duration WATCH = Duration.ofMillis(800);
 
-    /** How much longer hosts may wait while a node is filled (p99). */
+    /** How much longer hosts may wait while a node is filled or drained (p99). */
     private static final double LATENCY_GOAL = 2;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -97,16 +97,8 @@ final class ClusterChangesIT {
             load.stop(TIMEOUT);
             // The processes are as warm by now as those of a cluster that has run for a while, and
             // have given away and taken over what they do again.
-            double back =
-                    compared("back", cluster, load, host, () -> aVoterIsBack(cluster, load, 2));
-            double drain =
-                    compared("drain", cluster, load, host, () -> aVoterIsDrained(cluster, load, 2));
-            // What else the machine had to do at one time does not count.
-            Goal.atMost(
-                    "hosts' p99 while a node is filled",
-                    Math.min(back, drain),
-                    LATENCY_GOAL,
-                    "times");
+            compareLatency("refill", cluster, load, host, () -> aVoterIsBack(cluster, load, 2));
+            compareLatency("drain", cluster, load, host, () -> aVoterIsDrained(cluster, load, 2));
             load.start(host);
             aVoterIsRemoved(cluster, 2);
             System.out.println(load.stop(TIMEOUT));
@@ -152,8 +144,8 @@ final class ClusterChangesIT {
         void make() throws Exception;
     }
 
-    /** How many times longer hosts wait (p99) during a change than just before it. */
-    private static double compared(
+    /** Compares the hosts' p99 latency during a change with that just before it. */
+    private static void compareLatency(
             String what,
             DevCluster cluster,
             VerifyingLoad load,
@@ -163,7 +155,13 @@ final class ClusterChangesIT {
         LoadReport without = undisturbed(cluster, load, host);
         load.start(host);
         change.make();
-        return waits(what, without, load.stop(TIMEOUT));
+        LoadReport during = load.stop(TIMEOUT);
+        System.out.printf("before the %s: %s%nduring it: %s%n", what, without, during);
+        Goal.atMost(
+                "hosts' p99 during a node's " + what,
+                during.p99Micros() / without.p99Micros(),
+                LATENCY_GOAL,
+                "times");
     }
 
     /** How hosts fare when nothing is copied, while they are watched as they are when it is. */
@@ -179,20 +177,6 @@ final class ClusterChangesIT {
                     return System.nanoTime() > end;
                 });
         return load.stop(TIMEOUT);
-    }
-
-    /** How many times longer hosts waited (p99). */
-    private static double waits(String what, LoadReport without, LoadReport during) {
-        double longer = during.p99Micros() / without.p99Micros();
-        System.out.printf(
-                "%s: without: %s%nduring:  %s%np99 %.2f ms, without %.2f ms: %.2f times%n",
-                what,
-                without,
-                during,
-                during.p99Micros() / 1000,
-                without.p99Micros() / 1000,
-                longer);
-        return longer;
     }
 
     /** What so many groups hold, of which all but one are written full. */
