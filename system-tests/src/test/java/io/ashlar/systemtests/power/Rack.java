@@ -82,12 +82,42 @@ public final class Rack implements AutoCloseable {
      * @param random for what becomes of writes that were not flushed
      */
     List<WriteLog.Replay> cut(SplittableRandom random) throws IOException, InterruptedException {
-        Program.run(TIMEOUT, "pkill", "-KILL", "-f", directory.toString());
+        processes().forEach(ProcessHandle::destroyForcibly);
         List<WriteLog.Replay> replays = new ArrayList<>();
         for (CuttableDisk disk : disks.values()) {
             replays.add(disk.cut(random));
         }
         return replays;
+    }
+
+    /**
+     * The nodes, and a command that is still starting them. Nodes outlive that command, and are
+     * then known only by their pid files, which a power cut may have left stale or empty.
+     */
+    private List<ProcessHandle> processes() {
+        List<ProcessHandle> started =
+                new ArrayList<>(ProcessHandle.current().descendants().toList());
+        for (int node : disks.keySet()) {
+            String pid = readOrEmpty(directory.resolve("node" + node + "/pid")).split(" ", -1)[0];
+            if (pid.matches("\\d+")) {
+                ProcessHandle.of(Long.parseLong(pid)).ifPresent(started::add);
+            }
+        }
+        return started.stream().filter(this::belongsToCluster).toList();
+    }
+
+    /** {@link ProcessHandle#info} would truncate a node's long command line. */
+    private boolean belongsToCluster(ProcessHandle process) {
+        return readOrEmpty(Path.of("/proc/" + process.pid() + "/cmdline"))
+                .contains(directory.toString());
+    }
+
+    private static String readOrEmpty(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            return ""; // the process has not started yet, or has ended
+        }
     }
 
     /** Cuts the power of one server, whose node has been killed. */
