@@ -439,6 +439,15 @@ public final class DevCluster implements AutoCloseable {
         System.out.println("replicas equal: " + chunks + " chunks on each of three nodes");
     }
 
+    /** What these nodes have copied to replicas that were catching up, since they started. */
+    public double copiedBytes(int... nodes) throws IOException, InterruptedException {
+        double bytes = 0;
+        for (int node : nodes) {
+            bytes += api(node).metric("ashlar_groups_copied_bytes_total");
+        }
+        return bytes;
+    }
+
     /** Scrubs everything deeply, and waits until that has ended well. */
     public JsonNode scrub() throws IOException, InterruptedException {
         ashlar(1, "scrub", "start", "--deep").orThrow();

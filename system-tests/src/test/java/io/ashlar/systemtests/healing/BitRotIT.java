@@ -104,12 +104,12 @@ final class BitRotIT {
                     () -> !cluster.device(ROTTEN, 0).path("failure").asString("").isEmpty());
             assertThat(cluster.ashlar(1, "status").orThrow().output()).contains("has failed");
             load.start(host);
-            double before = copiedBytes(cluster);
+            double before = cluster.copiedBytes(1, 2, 3);
             cluster.ashlar(1, "device", "replace", Integer.toString(ROTTEN), failed).orThrow();
             Thread.sleep(BUSY); // while hosts wait, groups are copied one after the other
             System.out.println(load.stop(STOP_TIMEOUT));
             cluster.awaitHealthy();
-            double copied = copiedBytes(cluster) - before;
+            double copied = cluster.copiedBytes(1, 2, 3) - before;
             System.out.printf(
                     "rebuilt by %.1f MiB of copies; the host has written to %.1f MiB%n",
                     copied / MIB, LoadPlan.DEFAULT.spanBytes() / MIB);
@@ -119,15 +119,6 @@ final class BitRotIT {
             assertThat(dataOf(cluster).resolve("aside-" + failed).resolve("db")).isDirectory();
         }
         cluster.assertReplicasEqual();
-    }
-
-    /** What all nodes together have copied to learners. */
-    private static double copiedBytes(DevCluster cluster) throws Exception {
-        double bytes = 0;
-        for (int node = 1; node <= DevCluster.NODES; node++) {
-            bytes += cluster.api(node).metric("ashlar_groups_copied_bytes_total");
-        }
-        return bytes;
     }
 
     private static Path dataOf(DevCluster cluster) {

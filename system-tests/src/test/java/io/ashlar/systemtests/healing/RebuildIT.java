@@ -73,7 +73,7 @@ final class RebuildIT {
         wipe();
         cluster.api(1).change("PATCH", "/v1/settings", DEFAULT_RATES);
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        double before = copiedBytes();
+        double before = cluster.copiedBytes(1, 2);
         long began = System.nanoTime();
         while (!cluster.isWhole()) {
             assertThat(System.nanoTime() - deadline).as("the rebuild ends").isNegative();
@@ -82,7 +82,7 @@ final class RebuildIT {
             }
         }
         double seconds = (System.nanoTime() - began) / 1e9;
-        double mebibytes = (copiedBytes() - before) / MIB;
+        double mebibytes = (cluster.copiedBytes(1, 2) - before) / MIB;
         assertThat(mebibytes).as("MiB copied while measuring").isGreaterThan(DATA_MIB / 2.0);
         System.out.printf(
                 "rebuild, %s: %.0f MiB in %.1f s, %.0f MiB/s%n",
@@ -147,11 +147,6 @@ final class RebuildIT {
         cluster.stopNode(3);
         cluster.wipeNode(3);
         cluster.startNode(3);
-    }
-
-    private double copiedBytes() throws Exception {
-        String name = "ashlar_groups_copied_bytes_total";
-        return cluster.api(1).metric(name) + cluster.api(2).metric(name);
     }
 
     private void write(MultipathClient host, int mebibyte, int length) throws Exception {
