@@ -94,6 +94,34 @@ final class PackageIT {
     }
 
     @Test
+    void theAotCachesHoldNoMachineCode() throws Exception {
+        // Protects servers that lack an instruction set extension of the build machine.
+        run(
+                "tar",
+                "-xf",
+                packages.tarball().toString(),
+                "--strip-components=1",
+                "-C",
+                directory.toString());
+        for (var cache :
+                Map.of("cli.aot", "-XX:+UseSerialGC", "node.aot", "-XX:+UseZGC").entrySet()) {
+            String log =
+                    run(
+                            directory + "/runtime/bin/java",
+                            "-Xmx256m",
+                            cache.getValue(),
+                            "--enable-native-access=ALL-UNNAMED",
+                            "-XX:AOTMode=on",
+                            "-XX:AOTCache=" + directory + "/lib/" + cache.getKey(),
+                            "-Xlog:aot",
+                            "-jar",
+                            directory + "/lib/ashlar.jar",
+                            "--version");
+            assertThat(log).as(cache.getKey()).contains("(ReadOnly)").doesNotContain("(Code)");
+        }
+    }
+
+    @Test
     @Tag("needs.systemd")
     void systemdAcceptsTheUnitOfTheDeb() throws Exception {
         run("dpkg-deb", "--extract", packages.deb().toString(), directory.toString());
