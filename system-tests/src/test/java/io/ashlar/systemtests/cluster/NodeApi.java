@@ -41,7 +41,7 @@ public final class NodeApi {
     }
 
     /** With the CA and the token of a login file. */
-    static NodeApi secure(URI base, Path loginFile) {
+    public static NodeApi secure(URI base, Path loginFile) {
         JsonNode login = MAPPER.readTree(loginFile);
         try {
             return new NodeApi(

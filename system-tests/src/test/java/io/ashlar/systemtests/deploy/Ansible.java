@@ -15,19 +15,24 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** An inventory of {@link Servers}, and the playbooks of {@code deploy/ansible} run against it. */
 final class Ansible {
-    private static final Path PLAYBOOKS = Packages.HOME.resolve("deploy/ansible");
     private static final Pattern CHANGED = Pattern.compile("(?m)^\\S+ +: ok=\\d+ +changed=(\\d+)");
 
     private final Servers servers;
     private final Map<String, Object> nodes = new TreeMap<>();
     private final Map<String, Object> hosts = new TreeMap<>();
     private final Map<String, Object> variables = new TreeMap<>();
+    private Path sources = Packages.HOME;
     private int runs;
 
     Ansible(Servers servers) {
         this.servers = servers;
         variables.put("ansible_user", "root");
         variables.put("ansible_ssh_common_args", String.join(" ", servers.sshOptions()));
+    }
+
+    /** Takes the playbooks from this source tree from now on. */
+    void usePlaybooksOf(Path tree) {
+        sources = tree;
     }
 
     void set(String variable, Object value) {
@@ -38,13 +43,17 @@ final class Ansible {
         declare(server, id, List.of(Map.of("device", device, "path", path)));
     }
 
-    /** Mounts the devices at /srv/ashlar/disk1 and so on. The id is quoted, as people often do. */
-    void node(Server server, int id, List<String> devices) {
+    /**
+     * Mounts the devices at /srv/ashlar/disk1 and so on.
+     *
+     * @param id a number, or a string for a quoted one
+     */
+    void node(Server server, Object id, List<String> devices) {
         List<Object> disks = new ArrayList<>();
         for (String device : devices) {
             disks.add(Map.of("device", device, "path", "/srv/ashlar/disk" + (disks.size() + 1)));
         }
-        declare(server, Integer.toString(id), disks);
+        declare(server, id, disks);
     }
 
     private void declare(Server server, Object id, List<Object> disks) {
@@ -91,13 +100,14 @@ final class Ansible {
 
     Program.Result play(Path inventory, String playbook, String... arguments)
             throws IOException, InterruptedException {
+        Path playbooks = sources.resolve("deploy/ansible");
         List<String> command =
                 new ArrayList<>(List.of("ansible-playbook", "-i", inventory.toString()));
-        command.add(PLAYBOOKS.resolve(playbook).toString());
+        command.add(playbooks.resolve(playbook).toString());
         command.addAll(List.of(arguments));
         Map<String, String> environment =
                 Map.of(
-                        "ANSIBLE_CONFIG", PLAYBOOKS.resolve("ansible.cfg").toString(),
+                        "ANSIBLE_CONFIG", playbooks.resolve("ansible.cfg").toString(),
                         "ANSIBLE_HOME", servers.directory().resolve("ansible").toString(),
                         "LC_ALL", "C.UTF-8");
         long began = System.nanoTime();

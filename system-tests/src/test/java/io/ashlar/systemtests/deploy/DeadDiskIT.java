@@ -152,7 +152,10 @@ final class DeadDiskIT {
         List<String> disks = cluster.node(NODE).disks();
         ssh("rm /etc/systemd/system/" + UNIT + " && systemctl daemon-reload");
         cluster.ansible()
-                .node(cluster.node(NODE), NODE, List.of(disks.getFirst(), disks.getLast()));
+                .node(
+                        cluster.node(NODE),
+                        Integer.toString(NODE),
+                        List.of(disks.getFirst(), disks.getLast()));
         cluster.ansible().play("replace-disk.yml", "-e", "node=store2 path=" + MOUNT).orThrow();
         assertThat(device().path("failure").asString("")).isEmpty();
     }

@@ -1,8 +1,15 @@
 package io.ashlar.systemtests.deploy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.deploy.Servers.Server;
+import io.ashlar.systemtests.iscsi.SessionOptions;
+import io.ashlar.systemtests.multipath.MultipathClient;
+import io.ashlar.systemtests.multipath.MultipathOptions;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,32 +26,50 @@ final class InstalledCluster {
     private final Servers servers;
     private final Ansible ansible;
     private final List<Server> nodes = new ArrayList<>();
+    private String target;
 
     /**
-     * Root's umask on the servers is 027, as hardening guides recommend.
+     * Root's umask on the servers is 027, as hardening guides recommend, and the nodes' ids are
+     * quoted, as people often do.
      *
      * @param diskCounts the data disks of each node; each server has one spare in addition
      */
     InstalledCluster(Servers servers, int... diskCounts) throws IOException, InterruptedException {
+        this(servers, new Release(Packages.HOME, Packages.build().deb()), diskCounts);
+    }
+
+    /**
+     * Installs a release with its own playbooks; those of 0.3.0 need the default umask and numeric
+     * ids. Later runs use this tree's playbooks.
+     */
+    InstalledCluster(Servers servers, Release release, int... diskCounts)
+            throws IOException, InterruptedException {
         this.servers = servers;
-        Path deb = Packages.build().deb();
+        boolean isCurrent = release.sources().equals(Packages.HOME);
         servers.prepare();
         ansible = new Ansible(servers);
         for (int id = 1; id <= diskCounts.length; id++) {
             int count = diskCounts[id - 1];
             Server server = servers.boot("store" + id, id, count + 1);
-            Files.writeString(server.root().resolve("root/.bashrc"), "umask 027\n");
+            if (isCurrent) {
+                Files.writeString(server.root().resolve("root/.bashrc"), "umask 027\n");
+            }
             nodes.add(server);
-            ansible.node(server, id, server.disks().subList(0, count));
+            ansible.node(
+                    server,
+                    isCurrent ? Integer.toString(id) : id,
+                    server.disks().subList(0, count));
         }
-        ansible.set("ashlar_package", deb.toString());
+        ansible.set("ashlar_package", release.deb().toString());
         ansible.set("ashlar_run_options", "--heap 512m");
         ansible.set("ashlar_restart_pause", 3);
         ansible.set("ashlar_health_timeout", TIMEOUT.toSeconds());
         ansible.set(
                 "ashlar_volumes",
                 List.of(Map.of("name", "load", "size", "16MiB", "any_host", true)));
+        ansible.usePlaybooksOf(release.sources());
         ansible.play("install.yml").orThrow();
+        ansible.usePlaybooksOf(Packages.HOME);
     }
 
     Ansible ansible() {
@@ -59,9 +84,51 @@ final class InstalledCluster {
         return servers.ssh(node(node), script).orThrow().output();
     }
 
+    /** Returns the standard error of a script that must fail. */
+    String refused(int node, String script) throws IOException, InterruptedException {
+        Program.Result result = servers.ssh(node(node), script);
+        assertThat(result.exitCode()).as(result.output()).isNotZero();
+        return result.errors();
+    }
+
     /** Runs the command on node 1, and parses its output. */
     JsonNode ashlar(String arguments) throws IOException, InterruptedException {
         return JsonMapper.shared().readTree(ssh(1, "ashlar " + arguments + " -o json"));
+    }
+
+    List<String> addresses() {
+        return nodes.stream().map(Server::address).toList();
+    }
+
+    /** An iSCSI host with a path to each node. */
+    MultipathClient connect(String initiator, int lun) throws IOException, InterruptedException {
+        if (target == null) {
+            target = ashlar("status").path("target").asString();
+        }
+        List<SessionOptions> paths = new ArrayList<>();
+        for (String address : addresses()) {
+            paths.add(
+                    SessionOptions.of(new InetSocketAddress(address, 3260), target)
+                            .withInitiatorName(initiator));
+        }
+        return MultipathClient.open(paths, lun, MultipathOptions.DEFAULT);
+    }
+
+    /** Runs {@code upgrade.yml}, with more arguments of {@code ansible-playbook}. */
+    Program.Result upgrade(Path deb, String... arguments) throws IOException, InterruptedException {
+        List<String> all = new ArrayList<>(List.of("-e", "ashlar_package=" + deb));
+        all.addAll(List.of(arguments));
+        return ansible.play("upgrade.yml", all.toArray(String[]::new));
+    }
+
+    /** Checks the upgrade's phase, and the package that each node runs. */
+    void assertNodesRun(String phase, Path... debs) throws IOException, InterruptedException {
+        JsonNode status = ashlar("upgrade status");
+        assertThat(status.path("phase").asString()).isEqualTo(phase);
+        for (int i = 0; i < debs.length; i++) {
+            assertThat(status.at("/nodes/" + i + "/build/software").asString())
+                    .isEqualTo(NewerPackage.versionOf(debs[i]));
+        }
     }
 
     void awaitHealthy() throws InterruptedException {

@@ -47,7 +47,7 @@ final class InventoryIT {
     }
 
     private static void declare(String... devices) {
-        ansible.node(server, 1, List.of(devices));
+        ansible.node(server, "1", List.of(devices));
     }
 
     private static void assertRefusedAndUntouched(Program.Result play, String reason)

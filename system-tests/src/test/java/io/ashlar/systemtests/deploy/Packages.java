@@ -13,7 +13,13 @@ record Packages(Path tarball, Path deb) {
             Path.of(System.getProperty("ashlar.home")).toAbsolutePath().normalize();
     static final Path TARGET = Path.of(System.getProperty("ashlar.target")).toAbsolutePath();
 
+    private static Packages built;
+
+    /** Builds them once for all tests of a run. */
     static Packages build() throws IOException, InterruptedException {
+        if (built != null) {
+            return built;
+        }
         List<String> command =
                 List.of(
                         HOME.resolve("bin/package").toString(),
@@ -25,6 +31,7 @@ record Packages(Path tarball, Path deb) {
                         .output()
                         .lines()
                         .toList();
-        return new Packages(Path.of(files.get(0)), Path.of(files.get(1)));
+        built = new Packages(Path.of(files.get(0)), Path.of(files.get(1)));
+        return built;
     }
 }

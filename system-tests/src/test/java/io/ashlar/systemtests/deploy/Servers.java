@@ -2,6 +2,7 @@ package io.ashlar.systemtests.deploy;
 
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
+import io.ashlar.systemtests.kernel.AuthenticatingHost;
 import io.ashlar.systemtests.kernel.GuestImage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,6 +76,7 @@ final class Servers implements AutoCloseable {
                 "-i" + key(),
                 "-oStrictHostKeyChecking=no",
                 "-oUserKnownHostsFile=/dev/null",
+                "-oKexAlgorithms=curve25519-sha256", // the default takes 0.2 s of CPU time
                 "-oLogLevel=error");
     }
 
@@ -125,8 +127,7 @@ final class Servers implements AutoCloseable {
         Path root = install(name);
         String disk = directory.resolve(name + ".img").toString();
         run("mkfs.ext4", "-q", "-L", "system", "-d", root.toString(), disk, "2G");
-        ip("-n " + SWITCH + " tuntap add " + name + " mode tap");
-        ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
+        tap(name);
 
         String address = NETWORK + (10 + number);
         String options =
@@ -158,6 +159,24 @@ final class Servers implements AutoCloseable {
                         + address
                         + "/24");
         return start(new Server(name, address, root, List.of()), command);
+    }
+
+    AuthenticatingHost bootAuthenticatingHost(String name, int number)
+            throws IOException, InterruptedException {
+        tap(name);
+        AuthenticatingHost host =
+                new AuthenticatingHost(
+                        List.of("ip", "netns", "exec", SWITCH),
+                        name,
+                        NETWORK + (10 + number) + "/24",
+                        directory.resolve(name));
+        cleanUp.push(host::close);
+        return host;
+    }
+
+    private static void tap(String name) throws IOException, InterruptedException {
+        ip("-n " + SWITCH + " tuntap add " + name + " mode tap");
+        ip("-n " + SWITCH + " link set " + name + " master bridge0 up");
     }
 
     /** Makes all further I/O to a server's disk fail. */

@@ -43,16 +43,35 @@ record Machine(List<String> program, List<String> options) {
      * @param guest which of the fabric's guests it is, counted from 1
      */
     static Machine withInitiator(GuestImage image, Fabric fabric, int guest, String initiatorName) {
-        List<String> program = new ArrayList<>(fabric.prefix());
+        return withInitiator(
+                image,
+                fabric.prefix(),
+                Fabric.tap(guest),
+                fabric.guestAddress(guest),
+                guest,
+                initiatorName);
+    }
+
+    /**
+     * @param prefix words before a command that runs in the network namespace of {@code tap}
+     * @param address with its prefix length
+     */
+    static Machine withInitiator(
+            GuestImage image,
+            List<String> prefix,
+            String tap,
+            String address,
+            int guest,
+            String initiatorName) {
+        List<String> program = new ArrayList<>(prefix);
         program.add("qemu-system-x86_64");
         return new Machine(
                 program,
                 fromMemory(
                         image,
-                        " ashlar.address=%s ashlar.initiator=%s"
-                                .formatted(fabric.guestAddress(guest), initiatorName),
+                        " ashlar.address=%s ashlar.initiator=%s".formatted(address, initiatorName),
                         "-netdev",
-                        "tap,id=net0,script=no,downscript=no,ifname=" + Fabric.tap(guest),
+                        "tap,id=net0,script=no,downscript=no,ifname=" + tap,
                         "-device",
                         "virtio-net-pci,netdev=net0,romfile=,mac=52:54:00:12:34:5" + guest));
     }

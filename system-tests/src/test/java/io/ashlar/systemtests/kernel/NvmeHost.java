@@ -39,12 +39,14 @@ final class NvmeHost {
             """;
 
     private final Guest guest;
+    private final String nqn;
 
     /**
      * @param nqn the host's name
      */
     NvmeHost(Guest guest, String nqn) throws IOException, InterruptedException {
         this.guest = guest;
+        this.nqn = nqn;
         String script =
                 """
                 set -e
@@ -75,6 +77,24 @@ final class NvmeHost {
                 """;
         String address = port.getAddress().getHostAddress();
         run(script.formatted(address, port.getPort(), subsystem));
+    }
+
+    /** Starts the daemon that does the kernel's TLS handshakes; only Debian 13's image has it. */
+    void startTls() throws IOException, InterruptedException {
+        run(
+                """
+                modprobe tls
+                printf '[authenticate]\\nkeyrings=.nvme\\n' > /etc/tlshd.conf
+                setsid tlshd --stderr > /tmp/tlshd 2>&1 &
+                """);
+    }
+
+    /** Replaces the host's TLS keys. */
+    void useTlsKey(String key, int identityVersion, String subsystem)
+            throws IOException, InterruptedException {
+        String script =
+                "keyctl clear %%:.nvme && nvme check-tls-key --insert -I %d -d %s -n %s -c %s";
+        run(script.formatted(identityVersion, key, nqn, subsystem));
     }
 
     void disconnect(String subsystem) throws IOException, InterruptedException {

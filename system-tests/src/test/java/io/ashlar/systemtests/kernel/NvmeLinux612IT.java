@@ -291,27 +291,22 @@ final class NvmeLinux612IT {
     @Order(8)
     void tlsAdmitsOnlyTheRightKey() throws Exception {
         host.disconnect(subsystem);
-        host.run(
-                """
-                modprobe tls
-                printf '[authenticate]\\nkeyrings=.nvme\\n' > /etc/tlshd.conf
-                setsid tlshd --stderr > /tmp/tlshd 2>&1 &
-                """);
+        host.startTls();
         createHost();
         String key = cluster.ashlarJson(1, "host", "tls", NQN, "--generate").path("key").asString();
         assertRefused("");
         String wrong = host.run("nvme gen-tls-key").strip();
         for (int identity = 0; identity <= 1; identity++) {
-            insertTlsKey(key, identity);
+            host.useTlsKey(key, identity, subsystem);
             assertAdmitted("--tls", "tls" + identity);
             assertThat(host.run("cat /sys/class/nvme/nvme*/tls_key")).isNotBlank();
             host.disconnect(subsystem);
-            insertTlsKey(wrong, identity);
+            host.useTlsKey(wrong, identity, subsystem);
             assertRefused("--tls");
         }
 
         JsonNode keys = cluster.ashlarJson(1, "host", "dhchap", NQN, "--generate", "--mutual");
-        insertTlsKey(key, 1);
+        host.useTlsKey(key, 1, subsystem);
         assertRefused("--tls");
         assertAdmitted(
                 "--tls -S %s -C %s"
@@ -321,12 +316,6 @@ final class NvmeLinux612IT {
         host.startLoad(device);
         host.awaitRounds(1);
         host.finishLoad();
-    }
-
-    private static void insertTlsKey(String key, int identity) throws Exception {
-        String script =
-                "keyctl clear %%:.nvme && nvme check-tls-key --insert -I %d -d %s -n %s -c %s";
-        host.run(script.formatted(identity, key, NQN, subsystem));
     }
 
     private static void assertRefused(String options) throws Exception {

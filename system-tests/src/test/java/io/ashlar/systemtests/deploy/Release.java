@@ -1,0 +1,18 @@
+package io.ashlar.systemtests.deploy;
+
+import io.ashlar.systemtests.cluster.Program;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A source tree, and the package that was built from it. */
+record Release(Path sources, Path deb) {
+    /** Builds a commit of this repository, unless an earlier run has. */
+    static Release build(String commit) throws IOException, InterruptedException {
+        Path script = Packages.HOME.resolve("system-tests/src/test/release/build");
+        Path sources = Packages.TARGET.resolve("release");
+        Program.Result built =
+                Program.run(Duration.ofMinutes(20), script.toString(), commit, sources.toString());
+        return new Release(sources, Path.of(built.orThrow().output().strip()));
+    }
+}
