@@ -30,6 +30,9 @@ import { path } from "../core/api.js";
 import { age, bytesPerSecond, duration, sentence, time, words } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 
+const SPLIT_BRAIN =
+  "Both clusters are sources, so transfers have stopped. Resync on the cluster whose data is to be replaced";
+
 /** @type {Page} */
 export function mirrorPage({ poller, name }) {
   /** @type {Resource<MirrorStatus>} */
@@ -65,7 +68,7 @@ function buttons(mirror) {
 
 /** @param {MirrorStatus} mirror */
 function body(mirror) {
-  const problem = mirror.mismatch ?? mirror.error;
+  const problem = mirror.state === "split-brain" ? SPLIT_BRAIN : (mirror.mismatch ?? mirror.error);
   const properties = facts({
     State: stateBadge(mirror.state.toUpperCase()),
     Role: words(mirror.role),

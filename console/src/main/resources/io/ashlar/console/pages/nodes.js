@@ -16,12 +16,12 @@ const nodesTable = new Table({
   noun: "nodes",
   key: (node) => node.id,
   columns: [
-    { title: "Node", cell: (node) => html`<strong>Node ${node.id}</strong>`, sortKey: (node) => node.id },
+    { title: "Node", cell: (node) => html`<strong>Node&nbsp;${node.id}</strong>`, sortKey: (node) => node.id },
     { title: "State", cell: nodeState, sortKey: (node) => Number(node.up) },
     { title: "Raft", cell: (node) => (node.leader ? "Leader" : node.voter ? "Voter" : "No vote") },
     { title: "Failure domain", cell: (node) => node.failureDomain, sortKey: (node) => node.failureDomain },
     { title: "Version", cell: (node) => node.build?.software ?? "Unknown" },
-    { title: "Portals", kind: "text", cell: portals },
+    { title: "Portals", cell: portals },
     { title: "Volumes", kind: "number", cell: (node) => number(node.volumes), sortKey: (node) => node.volumes },
     { title: "Primaries", kind: "number", cell: (node) => number(node.primaries), sortKey: (node) => node.primaries },
     { title: "Replicas", kind: "number", cell: (node) => number(node.replicas), sortKey: (node) => node.replicas },
@@ -74,9 +74,9 @@ function nodeState({ up, inTouch, adminState, obstacle }) {
 
 /** @param {Node} node */
 function portals({ addresses: { iscsiPortals, nvmePortals, nvmeRdmaPortals } }) {
-  return html`<div>iSCSI ${iscsiPortals.join(", ")}</div>
-    ${nvmePortals.length > 0 ? html`<div>NVMe ${nvmePortals.join(", ")}</div>` : nothing}
-    ${nvmeRdmaPortals.length > 0 ? html`<div>NVMe/RDMA ${nvmeRdmaPortals.join(", ")}</div>` : nothing}`;
+  return html`<div>iSCSI&nbsp;${iscsiPortals.join(", ")}</div>
+    ${nvmePortals.length > 0 ? html`<div>NVMe&nbsp;${nvmePortals.join(", ")}</div>` : nothing}
+    ${nvmeRdmaPortals.length > 0 ? html`<div>NVMe/RDMA&nbsp;${nvmeRdmaPortals.join(", ")}</div>` : nothing}`;
 }
 
 /** @param {Disk} disk */

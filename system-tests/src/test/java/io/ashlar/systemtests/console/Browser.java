@@ -172,7 +172,7 @@ final class Browser implements AutoCloseable {
         String script =
                 "return [...document.querySelectorAll(arguments[0])].map(e => e.innerText).join(' ')";
         return Objects.toString(driver.executeScript(script, selector))
-                .replaceAll("\\s+", " ")
+                .replaceAll("[\\s\\h]+", " ")
                 .strip();
     }
 

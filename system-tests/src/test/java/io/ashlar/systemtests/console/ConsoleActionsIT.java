@@ -98,7 +98,7 @@ final class ConsoleActionsIT {
         cluster.ashlar("volume", "map", "db", "InitiatorName=" + HOST, "--lun", "7");
         try (MultipathClient host = connect(7)) {
             host.write(0, filled(1));
-            show("volumes/db", "Used 256 KiB");
+            show("volumes/db", "Used 4 MiB"); // one chunk
             browser.awaitText("[aria-label=Attach]", "iscsiadm -m node -T " + target + " --login");
             String wwn =
                     browser.text("[aria-label=Attach]")
@@ -180,7 +180,7 @@ final class ConsoleActionsIT {
     void schedulesSnapshots() throws Exception {
         show("schedules", "No schedules");
         browser.openForm("Create schedule");
-        browser.type("Filter", "d");
+        browser.type("Filter", "b");
         assertThat(browser.text(".checklist")).isEqualTo("db");
         browser.toggle("db");
         browser.complete("Name", "nightly", "Every", "1 d", "At", "02:30", "Keep", "30");
