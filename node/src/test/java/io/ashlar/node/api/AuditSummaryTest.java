@@ -27,7 +27,7 @@ class AuditSummaryTest extends ApiFixture {
 
         assertThat(summaries())
                 .containsExactly(
-                        "created volume db (size: 1GiB; logical block bytes: 4096)",
+                        "created volume db (size: 1GiB; logical block bytes: 4 KiB)",
                         "added host iqn.x:$1/{host}",
                         "set the CHAP secret of host iqn.x:$1/{host} (secret: ***)",
                         "labelled volume db (labels: a=1, b=2)",

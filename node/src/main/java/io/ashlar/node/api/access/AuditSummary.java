@@ -1,5 +1,6 @@
 package io.ashlar.node.api.access;
 
+import io.ashlar.common.ByteSize;
 import io.ashlar.node.api.ApiPath;
 import io.ashlar.node.api.Contract;
 import io.ashlar.node.api.Json;
@@ -104,12 +105,21 @@ final class AuditSummary {
                             isNested && parser.streamReadContext().inObject()
                                     ? parser.currentName() + "="
                                     : "";
-                    fields.merge(field, key + parser.getString(), (a, b) -> a + ", " + b);
+                    fields.merge(field, key + value(parser), (a, b) -> a + ", " + b);
                 }
             }
         } catch (JacksonException _) {
             fields.merge(field, TRUNCATED, (a, b) -> a + ", " + b);
         }
+    }
+
+    private static String value(JsonParser parser) {
+        String name = parser.currentName();
+        boolean isSize =
+                parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                        && name != null
+                        && name.toLowerCase(Locale.ROOT).contains("bytes");
+        return isSize ? ByteSize.format(parser.getLongValue()) : parser.getString();
     }
 
     private static List<Template> templates() {
