@@ -2,6 +2,7 @@
 # records of the *Schemas, the one in cli against the verbs of the ashlar command.
 #
 # x-ashlar-verbs names the verbs that use an operation; none use what is for programs alone.
+# x-ashlar-audit describes a change in the audit log; {name} is a path parameter or a field of the body.
 # x-ashlar-role is the least role that may use it on a secure cluster; the node enforces this field.
 # x-ashlar-projects: true admits tokens that are limited to a project. The handler then sees only that
 # project's part of the control state, and must filter whatever else it reads; see ProjectIsolationTest.
