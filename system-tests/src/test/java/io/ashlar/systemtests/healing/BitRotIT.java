@@ -67,6 +67,7 @@ final class BitRotIT {
             load.verifyAll(host);
             flipPayloads(cluster);
             load.verifyAll(host);
+            flipPayloads(cluster); // reads may have repaired all earlier damage
             cluster.scrub();
             JsonNode state = cluster.scrub();
             System.out.printf(
