@@ -45,6 +45,11 @@ final class IscsiTestCuIT {
     private static final String MULTIPATH = "MultipathIO";
 
     /**
+     * Debian 12's version fails on any target: it checks the response before it sends the reset.
+     */
+    private static final String LUN_RESET = "iSCSITMF.LUNResetSimpleAsync";
+
+    /**
      * The front end's test of the same name also runs the rest: iSCSICHAP and ReadOnly, which need
      * another host or volume; Sanitize and PreventAllow, which skip all their tests; and
      * iSCSISendTargets, which contradicts RFC 7143.
@@ -101,7 +106,7 @@ final class IscsiTestCuIT {
                     "iSCSIResiduals",
                     // each alone: they close the session
                     "iSCSITMF.AbortTaskSimpleAsync",
-                    "iSCSITMF.LUNResetSimpleAsync",
+                    LUN_RESET,
                     "iSCSITMF.LogoutDuringIOAsync");
 
     /** Through a second node those that show that commands and data are passed on as they are. */
@@ -121,7 +126,7 @@ final class IscsiTestCuIT {
                     "WriteSame10",
                     "WriteSame16",
                     "iSCSITMF.AbortTaskSimpleAsync",
-                    "iSCSITMF.LUNResetSimpleAsync");
+                    LUN_RESET);
 
     /** The tests that do not pass, skipped ones included. docs/conformance.md has the reasons. */
     private static final Map<String, Verdict> KNOWN =
@@ -148,11 +153,12 @@ final class IscsiTestCuIT {
 
     private void conformsThroughNode(int node, DevCluster cluster) throws Exception {
         int lun = cluster.volume(VOLUME, "256MiB");
-        String program = node == 1 ? newerProgram() : "iscsi-test-cu";
+        String newer = newerProgram();
         String url = cluster.url(node, lun);
         List<TestCuOutput.Test> tests = new ArrayList<>();
         for (String suite : node == 1 ? SUITES : FORWARDED_SUITES) {
             stay(cluster, node);
+            String program = node == 1 || suite.equals(LUN_RESET) ? newer : "iscsi-test-cu";
             long began = System.nanoTime();
             List<String> command =
                     new ArrayList<>(
