@@ -75,6 +75,7 @@ final class DocumentedCommandsIT {
                 }
                 if (result.exitCode() != 0) {
                     failed.add(command + ": " + result.errors());
+                    System.out.println(failed.getLast());
                 }
             }
             assertThat(failed).isEmpty();
