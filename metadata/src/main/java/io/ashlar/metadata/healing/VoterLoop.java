@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,11 +36,17 @@ public final class VoterLoop {
     /** Ticks between checks of the voters, long enough for a change to complete. */
     private static final int TICKS_PER_CHECK = 20;
 
+    /**
+     * Shorter than the silence that starts an election, so a failed leader is never a successor.
+     */
+    private static final Duration SUCCESSOR_SILENCE_MAX = Duration.ofMillis(750);
+
     private final Clock clock;
     private final Shard shard;
     private final MetadataServer server;
     private final NodeId self;
     private final Predicate<ProcessId> isReachable;
+    private final BiPredicate<ProcessId, Duration> hasRespondedWithin;
     private final BooleanSupplier isIsolated;
     private final Supplier<Links> links;
     private final Downtime silence = new Downtime();
@@ -52,6 +59,7 @@ public final class VoterLoop {
 
     /**
      * @param isReachable whether a process has responded recently
+     * @param hasRespondedWithin the same, within a given time
      * @param isIsolated whether this node is isolated, by the lease time. Its peers start to take
      *     over a grace period later, and need a leader that receives their requests by then
      * @param links the broken links between nodes
@@ -62,6 +70,7 @@ public final class VoterLoop {
             MetadataServer server,
             NodeId self,
             Predicate<ProcessId> isReachable,
+            BiPredicate<ProcessId, Duration> hasRespondedWithin,
             BooleanSupplier isIsolated,
             Supplier<Links> links) {
         this.clock = clock;
@@ -69,6 +78,7 @@ public final class VoterLoop {
         this.server = server;
         this.self = self;
         this.isReachable = isReachable;
+        this.hasRespondedWithin = hasRespondedWithin;
         this.isIsolated = isIsolated;
         this.links = links;
         this.isolated = new IsolatedLeader(self);
@@ -128,7 +138,8 @@ public final class VoterLoop {
                 server.client().voters().stream()
                         .filter(voter -> handicap(known, voter) < own)
                         .toList();
-        cutOff.check(better, isLeader, !better.isEmpty(), clock.nanos())
+        List<NodeId> successors = better.stream().filter(this::canLead).toList();
+        cutOff.check(successors, isLeader, !better.isEmpty(), clock.nanos())
                 .ifPresent(to -> {
                     LOG.warn(
                             "{} is the Raft leader, but is {}; it transfers leadership to {}",
@@ -137,6 +148,16 @@ public final class VoterLoop {
                             to);
                     await("the hand-over to " + to, server.transferLeadership(to));
                 });
+    }
+
+    /**
+     * A dead node has no broken links, and a transfer to it blocks all changes until it times out.
+     */
+    private boolean canLead(NodeId voter) {
+        NodeRecord node = server.client().state().nodes().get(voter);
+        return node != null
+                && hasRespondedWithin.test(node.process(), SUCCESSOR_SILENCE_MAX)
+                && server.client().isFollowing(voter);
     }
 
     private static int handicap(Links links, NodeId node) {

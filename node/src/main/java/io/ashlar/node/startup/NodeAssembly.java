@@ -384,6 +384,7 @@ public final class NodeAssembly implements AutoCloseable {
                         server,
                         configuration.node(),
                         groups::isReachable,
+                        (process, within) -> groups.isReachable(process, within.toNanos()),
                         groups::isIsolated,
                         groups::links);
         opened("votes", votes.start()::run);
