@@ -25,8 +25,11 @@ final class BalancePlan {
     /** A move may reverse a difference, up to this part of it. */
     private static final double OVERSHOOT_MAX = 0.8;
 
-    /** A drain stops here, because a single full device stops all writes to its node. */
-    private static final double DRAIN_FILL_MAX = 0.95;
+    /** A drain leaves this part free, because a single full device stops all writes to its node. */
+    private static final double HEADROOM = 0.05;
+
+    /** Overwrites take space for a while, so the usage of even a small device varies. */
+    private static final long HEADROOM_BYTES_MIN = 64L << 20;
 
     /** A device as the planned moves leave it. */
     static final class Disk {
@@ -40,6 +43,11 @@ final class BalancePlan {
         long usedBytes;
 
         /**
+         * As last reported by the device. It includes what hosts have written since the plan began.
+         */
+        private long availableBytes = Long.MAX_VALUE;
+
+        /**
          * @param usableBytes the usage at which it refuses writes
          */
         Disk(DeviceId id, long usableBytes, long usedBytes, boolean isDraining) {
@@ -51,6 +59,10 @@ final class BalancePlan {
 
         double fill() {
             return share(usedBytes);
+        }
+
+        private long headroomBytes() {
+            return Math.max(HEADROOM_BYTES_MIN, (long) (HEADROOM * usableBytes));
         }
 
         double share(long bytes) {
@@ -108,10 +120,26 @@ final class BalancePlan {
         return Optional.empty();
     }
 
+    /** Records how much more hosts can write to a device now. */
+    void onMeasured(DeviceId id, long availableBytes) {
+        disk(id).availableBytes = availableBytes;
+    }
+
+    /** Whether a running move of a drain must stop, before it fills its destination. */
+    boolean isOutOfRoom(Move move) {
+        Disk to = disk(move.to);
+        return disk(move.from).isDraining && to.availableBytes < to.headroomBytes() / 2;
+    }
+
+    private Disk disk(DeviceId id) {
+        return disks.stream().filter(disk -> disk.id.equals(id)).findFirst().orElseThrow();
+    }
+
     /** The largest replica that fits, so that the small ones remain to even out the fill. */
     private static Optional<PgId> toDrain(Disk from, Disk to) {
+        long room = Math.min(to.usableBytes - to.usedBytes, to.availableBytes) - to.headroomBytes();
         return from.replicas.entrySet().stream()
-                .filter(replica -> to.fill() + to.share(replica.getValue()) <= DRAIN_FILL_MAX)
+                .filter(replica -> replica.getValue() <= room)
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey);
     }
@@ -158,10 +186,8 @@ final class BalancePlan {
     }
 
     private void transfer(Move move, long bytes) {
-        for (Disk disk : disks) {
-            disk.usedBytes += disk.id.equals(move.to) ? bytes : 0;
-            disk.usedBytes -= disk.id.equals(move.from) ? bytes : 0;
-        }
+        disk(move.to).usedBytes += bytes;
+        disk(move.from).usedBytes -= bytes;
     }
 
     /** The draining devices with replicas left. Once the plan has ended, those fit nowhere. */

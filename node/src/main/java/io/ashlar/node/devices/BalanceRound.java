@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Measures the devices once, and executes the resulting {@link BalancePlan}. Devices free space
- * with a delay, so they are not measured again until the round has ended. Blocks its thread.
+ * with a delay, so until the round has ended, later measurements only limit drains. Blocks its
+ * thread.
  */
 final class BalanceRound {
     private static final Logger LOG = LoggerFactory.getLogger(BalanceRound.class);
@@ -84,6 +85,7 @@ final class BalanceRound {
         }
         long began = clock.nanos();
         do {
+            checkFreeSpace();
             if (!isCurrent.getAsBoolean()) {
                 isComplete = false;
                 running.forEach(move -> groups.cancelMove(move.pg(), "the devices have changed"));
@@ -113,6 +115,13 @@ final class BalanceRound {
             isComplete = false;
             LOG.warn("device {} does not answer, so no replicas are moved off it", source.id);
         }
+    }
+
+    private void checkFreeSpace() {
+        devices.forEach((id, device) -> plan.onMeasured(id, device.space().availableBytes()));
+        running.stream()
+                .filter(plan::isOutOfRoom)
+                .forEach(move -> groups.cancelMove(move.pg(), "its destination is nearly full"));
     }
 
     private void start(Move move) {

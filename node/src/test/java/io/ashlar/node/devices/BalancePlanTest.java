@@ -130,4 +130,29 @@ class BalancePlanTest {
         assertThat(other.fill()).isBetween(0.93, 0.96);
         assertThat(plan.undrained()).containsExactly(draining.id);
     }
+
+    @Test
+    void aDrainLeavesRoomForOverwritesOnASmallDisk() {
+        Disk draining = add(1, true, 0, 0);
+        draining.replicas.put(new PgId(1, 0), GIB - (60 << 20));
+        add(1, false, 0, 0);
+        assertThat(round(new BalancePlan(disks, false))).isEmpty();
+    }
+
+    @Test
+    void aDrainStopsWhenHostsUseUpTheSpaceThatItCountedOn() {
+        Disk draining = add(1_000, true, 20, 10);
+        Disk other = add(1_000, false, 50, 10);
+        BalancePlan plan = new BalancePlan(disks, false);
+        Move move = plan.next().orElseThrow();
+        plan.onMeasured(other.id, 45 * GIB);
+        assertThat(plan.isOutOfRoom(move)).isFalse();
+        plan.onMeasured(other.id, 20 * GIB);
+        assertThat(plan.isOutOfRoom(move)).isTrue();
+
+        plan.onEnded(move, 0);
+        plan.onMeasured(other.id, 55 * GIB);
+        assertThat(plan.next()).isEmpty();
+        assertThat(plan.undrained()).containsExactly(draining.id);
+    }
 }
