@@ -114,6 +114,11 @@ final class RebuildIT {
 
     private void keepTheScrubHistory() throws Exception {
         cluster.awaitHealthy();
+        // A pass is not recorded if its primary changes before the next report.
+        Waiting.until(
+                "node 3 has its share of primaries",
+                TIMEOUT,
+                () -> cluster.api(1).node(3).path("primaries").asInt() >= 64 / 3);
         long began = System.nanoTime();
         cluster.scrub();
         double scrubSeconds = (System.nanoTime() - began) / 1e9;
