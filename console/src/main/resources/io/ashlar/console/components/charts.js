@@ -97,7 +97,7 @@ class ActivityChart extends HTMLElement {
     const axis = { stroke: () => getComputedStyle(this).color, font: FONT, grid: GRID, ticks: { show: false } };
     return {
       ...this.#size(),
-      padding: [10, 12, 0, 0],
+      padding: [10, 28, 0, 0],
       cursor: { y: false, drag: { x: false, y: false } },
       scales: {
         x: { range: () => this.#timeRange() },
