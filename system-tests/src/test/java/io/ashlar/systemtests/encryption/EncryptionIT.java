@@ -341,7 +341,7 @@ final class EncryptionIT {
             Path log = cluster.directory().resolve("node" + node).resolve("node.log");
             lines +=
                     Arrays.stream(Files.readString(log).split("\n"))
-                            .filter(line -> line.contains("volume hidden stays closed"))
+                            .filter(line -> line.contains("volume hidden cannot be decrypted"))
                             .count();
         }
         return lines;
