@@ -31,7 +31,7 @@ final class HalfTrimmedChunkTest {
     /** Only some schedules elect the member that lacks the trim. */
     private static final List<Long> SEEDS = LongStream.range(51, 71).boxed().toList();
 
-    private static final int CHUNK_BYTES = 64 * 1024;
+    private static final int CHUNK_BYTES = Sizes.CHUNK_BYTES_MAX;
     private static final long LONG = 60 * SimWorld.SECOND;
 
     @Test

@@ -149,5 +149,28 @@ final class VolumeAgeingIT {
             assertThat(sum(cluster, examined) - before).isEqualTo(20);
             delete(newer);
         }
+        assertDeletionCostsFewKeysPerChunk(cluster, chunks);
+    }
+
+    private void assertDeletionCostsFewKeysPerChunk(DevCluster cluster, int chunks)
+            throws Exception {
+        String keys = "ashlar_device_index_keys_total";
+        double keysBefore = sum(cluster, keys);
+        long blocksBefore = blocksOnFirstNode(cluster);
+        long began = System.nanoTime();
+        cluster.ashlar(1, "volume", "delete", "wide", "--now", "--yes").orThrow();
+        Waiting.until(
+                "its blocks are freed",
+                TIMEOUT,
+                () -> blocksOnFirstNode(cluster) <= blocksBefore - chunks);
+        double perChunk = (sum(cluster, keys) - keysBefore) / DevCluster.NODES / chunks;
+        System.out.printf(
+                "deleted in %.1f s, with %.1f keys per chunk%n",
+                (System.nanoTime() - began) / 1e9, perChunk);
+        assertThat(perChunk).isBetween(0.5, 4.0);
+    }
+
+    private static long blocksOnFirstNode(DevCluster cluster) throws Exception {
+        return cluster.api(1).get("/v1/local/capacity").at("/blocks/1").asLong(0);
     }
 }

@@ -155,19 +155,37 @@ public final class ChunkWriter {
                         set(batch, pg, range.chunk(), unit, slot, block, place, checksum));
     }
 
-    /** Removes the blocks from the layer. */
+    /**
+     * Removes the blocks from the layer. Absent units are skipped, since each would leave a
+     * tombstone.
+     */
     void trim(Batch batch, PgId pg, BlockRange range) throws RocksDBException, IOException {
-        setAll(batch, pg, range, Unit.ABSENT, Blocks.ABSENT);
+        int block = range.first();
+        while (block < range.end()) {
+            var key = new BlockIndex.Key(pg, range.chunk(), block / Unit.BLOCKS);
+            int end = Math.min(range.end(), (key.unit() + 1) * Unit.BLOCKS);
+            if (draftIfPresent(key)) {
+                setAll(
+                        batch,
+                        pg,
+                        new BlockRange(range.chunk(), block, end - block),
+                        Unit.ABSENT,
+                        Blocks.ABSENT);
+            }
+            block = end;
+        }
     }
 
-    /** Removes a layer of a chunk. Absent units are skipped, since each would leave a tombstone. */
-    void erase(Batch batch, PgId pg, ChunkId chunk) throws RocksDBException, IOException {
-        for (int unit = 0; unit < ChunkReader.BLOCKS_MAX / Unit.BLOCKS; unit++) {
-            var key = new BlockIndex.Key(pg, chunk, unit);
-            if (drafts.containsKey(key) || !index.current(key).isEmpty()) {
-                trim(batch, pg, new BlockRange(chunk, unit * Unit.BLOCKS, Unit.BLOCKS));
+    /** Adds a unit to this commit, unless it has no blocks. Returns whether the commit has it. */
+    private boolean draftIfPresent(BlockIndex.Key key) throws RocksDBException {
+        if (!drafts.containsKey(key)) {
+            Unit unit = index.current(key);
+            if (unit.isEmpty()) {
+                return false;
             }
+            drafts.put(key, new Unit.Draft(unit));
         }
+        return true;
     }
 
     /** Makes the blocks read as zeros, regardless of older layers. */

@@ -359,9 +359,9 @@ public final class WriteThread implements Runnable {
                 layerBitmaps.set(batch, home, range, true);
             }
             case StoreOp.Erase(_, var home, var chunk) -> {
-                chunks.erase(batch, home, chunk);
-                layerBitmaps.set(
-                        batch, home, new BlockRange(chunk, 0, ChunkReader.BLOCKS_MAX), false);
+                BlockRange all = new BlockRange(chunk, 0, ChunkReader.BLOCKS_MAX);
+                chunks.trim(batch, home, all);
+                layerBitmaps.set(batch, home, all, false);
             }
             case StoreOp.PutLayout(var pg, var layout) -> records.putLayout(batch, pg, layout);
             case StoreOp.Committed(var pg, long sequence) -> logs.putCommitted(batch, pg, sequence);

@@ -17,8 +17,10 @@ import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.VolumeChanges;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class Sweep implements MaintenanceTask {
     private static final int PAGE = 256;
 
+    /** Hosts' writes queue behind the trims of all groups on a device. */
+    private static final int TRIMS_IN_FLIGHT_MAX = 4;
+
     private final PgId pg;
     private final PrimaryTerm primary;
     private final GroupContext group;
@@ -39,6 +44,9 @@ public final class Sweep implements MaintenanceTask {
 
     /** The volumes whose chunks are to be checked, unless all are. */
     private final NavigableSet<VolumeId> due = new TreeSet<>();
+
+    /** The chunk sizes of deleted volumes, until they are swept. A trim costs by its range. */
+    private final Map<VolumeId, Integer> formerChunkBytes = new TreeMap<>();
 
     private boolean isAllDue;
     private boolean isRunning;
@@ -65,6 +73,12 @@ public final class Sweep implements MaintenanceTask {
                 changes.isIncomplete()
                         || former.recovery().isOpen() != group.view().recovery().isOpen();
         due.addAll(changes.departed());
+        for (VolumeId id : changes.departed()) {
+            VolumeRecord volume = former.volumes().get(id);
+            if (volume != null) {
+                formerChunkBytes.put(id, volume.chunkBytes());
+            }
+        }
         next();
     }
 
@@ -89,6 +103,8 @@ public final class Sweep implements MaintenanceTask {
                             .distinct()
                             .toList();
             trim(pending, () -> list(ChunkId.before(volume, 0), volume));
+        } else {
+            formerChunkBytes.clear();
         }
     }
 
@@ -134,15 +150,16 @@ public final class Sweep implements MaintenanceTask {
             then.run();
             return;
         }
-        int[] left = {foreign.size()};
+        List<ChunkId> first = foreign.subList(0, Math.min(foreign.size(), TRIMS_IN_FLIGHT_MAX));
+        int[] left = {first.size()};
         Runnable onTrimmed =
                 () -> {
                     if (--left[0] == 0) {
-                        then.run();
+                        trim(foreign.subList(first.size(), foreign.size()), then);
                     }
                 };
         // A just-flattened clone may still be reading from its origin.
-        primary.afterReads(() -> foreign.forEach(chunk -> trimIfForeign(chunk, onTrimmed)));
+        primary.afterReads(() -> first.forEach(chunk -> trimIfForeign(chunk, onTrimmed)));
     }
 
     private void trimIfForeign(ChunkId chunk, Runnable then) {
@@ -165,7 +182,10 @@ public final class Sweep implements MaintenanceTask {
      */
     void trimWhole(ChunkId chunk, BooleanSupplier isWanted, Consumer<PgReply> done) {
         VolumeRecord volume = group.view().volumes().get(chunk.volume());
-        int bytes = volume == null ? Sizes.CHUNK_BYTES_MAX : volume.chunkBytes();
+        int bytes =
+                volume == null
+                        ? formerChunkBytes.getOrDefault(chunk.volume(), Sizes.CHUNK_BYTES_MAX)
+                        : volume.chunkBytes();
         BlockRange all = new BlockRange(chunk, 0, bytes / Sizes.BLOCK_BYTES);
         gate.acquire(
                 all,
