@@ -51,13 +51,7 @@ final class PackageIT {
     @Test
     void theTarballRunsASecureClusterWithoutAnInstalledJava() throws Exception {
         Path unpacked = Files.createDirectory(directory.resolve("un packed"));
-        run(
-                "tar",
-                "-xf",
-                packages.tarball().toString(),
-                "--strip-components=1",
-                "-C",
-                unpacked.toString());
+        unpackTarball(unpacked);
         Path path = Files.createDirectory(directory.resolve("path"));
         for (String program : List.of("sh", "dirname", "readlink", "setsid")) {
             String found = run("sh", "-c", "command -v " + program).strip();
@@ -96,13 +90,7 @@ final class PackageIT {
     @Test
     void theAotCachesHoldNoMachineCode() throws Exception {
         // Protects servers that lack an instruction set extension of the build machine.
-        run(
-                "tar",
-                "-xf",
-                packages.tarball().toString(),
-                "--strip-components=1",
-                "-C",
-                directory.toString());
+        unpackTarball(directory);
         for (var cache :
                 Map.of("cli.aot", "-XX:+UseSerialGC", "node.aot", "-XX:+UseZGC").entrySet()) {
             String log =
@@ -143,5 +131,15 @@ final class PackageIT {
                         "--root=" + directory,
                         directory.resolve("lib/systemd/system/ashlar.service").toString());
         assertThat(result.orThrow().errors()).isEmpty();
+    }
+
+    private void unpackTarball(Path into) throws Exception {
+        run(
+                "tar",
+                "-xf",
+                packages.tarball().toString(),
+                "--strip-components=1",
+                "-C",
+                into.toString());
     }
 }
