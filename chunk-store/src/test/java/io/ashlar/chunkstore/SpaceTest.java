@@ -19,6 +19,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +71,21 @@ class SpaceTest {
             awaitRoom(device);
             assertThat(device.write(append(3, range(0, 256), blocks(256, 6))))
                     .isEqualTo(WriteResult.DURABLE);
+        }
+    }
+
+    /** Protects hosts' writes from the tombstones of a large, sparse volume's deletion. */
+    @Test
+    void aTrimWritesNoKeysForAbsentBlocks() {
+        try (TestDevice device = TestDevice.formatted(directory)) {
+            device.write(append(1, range(1000, 1), blocks(1, 5)));
+            assertThat(device.chunks(PG, Optional.empty(), 1)).hasSize(1);
+            long before = device.device.indexKeys();
+
+            assertThat(device.write(trim(2, range(0, 4096)))).isEqualTo(WriteResult.DURABLE);
+
+            assertThat(device.chunks(PG, Optional.empty(), 1)).isEmpty();
+            assertThat(device.device.indexKeys() - before).isBetween(1L, 4L);
         }
     }
 
