@@ -13,10 +13,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -40,6 +42,7 @@ public final class ChangeRequest {
     private final boolean isDryRun;
     private final LongSupplier nanos;
     private final long begunNanos;
+    private final Map<String, String> namesById = new TreeMap<>();
     private @Nullable ControlState dryRunState;
     private int steps;
     private boolean hasUnknownOutcome;
@@ -98,7 +101,21 @@ public final class ChangeRequest {
         return result.outcome();
     }
 
+    /** Adds a name to the current change's audit entry, if its path has an id instead. */
+    public static void auditName(String reference, String name) {
+        if (!reference.equals(name)) {
+            current()
+                    .filter(change ->
+                            (change.request.action() + "/").contains("/" + reference + "/"))
+                    .ifPresent(change -> change.namesById.putIfAbsent(reference, name));
+        }
+    }
+
     AdminRequest toAdminRequest() {
+        String names =
+                namesById.entrySet().stream()
+                        .map(entry -> "[" + entry.getKey() + "=" + entry.getValue() + "] ")
+                        .collect(Collectors.joining());
         return new AdminRequest(
                 request.key(),
                 steps,
@@ -108,7 +125,7 @@ public final class ChangeRequest {
                 request.address(),
                 request.user(),
                 request.action(),
-                request.detail(),
+                printable((names + request.detail()).strip(), Limits.AUDIT_TEXT_MAX),
                 request.token());
     }
 

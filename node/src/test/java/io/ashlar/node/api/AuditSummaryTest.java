@@ -3,6 +3,7 @@ package io.ashlar.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.api.ClusterSchemas;
+import io.ashlar.api.VolumeSchemas;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -32,6 +33,23 @@ class AuditSummaryTest extends ApiFixture {
                         "set the CHAP secret of host iqn.x:$1/{host} (secret: ***)",
                         "labelled volume db (labels: a=1, b=2)",
                         "deleted volume db (options: now=true)");
+    }
+
+    /** After a deletion, nothing else says which name an id had. */
+    @Test
+    void namesWhatARequestSelectedById() {
+        create("{\"name\": \"db\", \"size\": \"1GiB\"}");
+        VolumeSchemas.Volume volume = get("/v1/volumes/db", VolumeSchemas.Volume.class);
+        String path = "/v1/volumes/id:" + volume.identity();
+        send("PATCH", path + "/labels", "{\"labels\": {\"a\": \"1\"}}");
+        send("DELETE", path, "");
+        send("DELETE", "/v1/trash/id:" + volume.id(), "");
+
+        assertThat(summaries())
+                .endsWith(
+                        "labelled volume db (labels: a=1)",
+                        "deleted volume db",
+                        "purged volume db from the trash");
     }
 
     @Test

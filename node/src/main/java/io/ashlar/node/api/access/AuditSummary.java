@@ -25,7 +25,10 @@ import tools.jackson.core.JsonToken;
 final class AuditSummary {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    /** A detail starts with the query, as {@link Map#toString} prints it. */
+    /** A detail starts with the name of each object that the path selects by id. */
+    private static final Pattern NAME = Pattern.compile("\\G\\[([^=\\s]+)=(\\S+)](?: |$)");
+
+    /** The query comes next, as {@link Map#toString} prints it. */
     private static final Pattern QUERY = Pattern.compile("\\{(\\w+=.*?)}(?: |$)");
 
     private static final Pattern WORD_START = Pattern.compile("(?=[A-Z])");
@@ -38,6 +41,8 @@ final class AuditSummary {
 
     static String of(String action, String detail) {
         int space = action.indexOf(' ');
+        Map<String, String> names = new LinkedHashMap<>();
+        NAME.matcher(detail).results().forEach(name -> names.put(name.group(1), name.group(2)));
         List<String> segments = List.of(action.substring(space + 1).split("/", -1));
         for (Template template : TEMPLATES) {
             Map<String, String> parameters =
@@ -45,7 +50,9 @@ final class AuditSummary {
                             ? ApiPath.match(template.pattern, segments)
                             : null;
             if (parameters != null) {
-                return fill(template.text, parameters, fields(detail));
+                Map<String, String> named = new LinkedHashMap<>(parameters);
+                named.replaceAll((_, value) -> names.getOrDefault(value, value));
+                return fill(template.text, named, fields(NAME.matcher(detail).replaceAll("")));
             }
         }
         return (action + " " + detail).strip();

@@ -177,12 +177,15 @@ public final class SnapshotHandlers {
 
     /** Finds a snapshot by its name, or as {@code id:ID}. */
     static SnapshotRecord named(ControlState state, VolumeRecord volume, String name) {
-        return VolumeHandlers.idIn(name)
-                .flatMap(id ->
-                        volume.layers().snapshots().values().stream()
-                                .filter(each -> snapshotId(state, volume, each).equals(id))
-                                .findFirst())
-                .orElseGet(() -> named(volume, name));
+        SnapshotRecord snapshot =
+                VolumeHandlers.idIn(name)
+                        .flatMap(id ->
+                                volume.layers().snapshots().values().stream()
+                                        .filter(each -> snapshotId(state, volume, each).equals(id))
+                                        .findFirst())
+                        .orElseGet(() -> named(volume, name));
+        ChangeRequest.auditName(name, snapshot.name());
+        return snapshot;
     }
 
     public static SnapshotRecord named(VolumeRecord volume, String name) {

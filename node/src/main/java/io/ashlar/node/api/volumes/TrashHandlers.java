@@ -9,6 +9,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits.Trashed;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ChangeRequest;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
 import java.time.Instant;
@@ -141,6 +142,7 @@ public final class TrashHandlers {
                                                     + id(v))
                                     .collect(Collectors.joining(", ")));
         }
+        ChangeRequest.auditName(which, found.getFirst().name());
         return found.getFirst();
     }
 

@@ -19,6 +19,7 @@ import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiRequest;
 import io.ashlar.node.api.ApiResponse;
+import io.ashlar.node.api.ChangeRequest;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.access.KeyHandlers;
@@ -146,11 +147,14 @@ public final class VolumeHandlers {
     }
 
     private static Optional<VolumeRecord> identified(ControlState state, String reference) {
-        return idIn(reference)
-                .flatMap(id ->
-                        state.volumes().values().stream()
-                                .filter(v -> v.identity().equals(id))
-                                .findFirst());
+        Optional<VolumeRecord> found =
+                idIn(reference)
+                        .flatMap(id ->
+                                state.volumes().values().stream()
+                                        .filter(v -> v.identity().equals(id))
+                                        .findFirst());
+        found.ifPresent(volume -> ChangeRequest.auditName(reference, volume.name()));
+        return found;
     }
 
     /** How requests refer to a volume: a deleted one has no name. */
