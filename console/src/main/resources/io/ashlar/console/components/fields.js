@@ -2,7 +2,7 @@
 
 /** @import { Volume } from "contract" */
 import { request } from "../core/api.js";
-import { duration, exactBytes } from "../core/format.js";
+import { duration, exactBytes, periodOffset } from "../core/format.js";
 import { html, nothing } from "../core/libraries.js";
 import { compare } from "./table.js";
 
@@ -128,10 +128,10 @@ export async function volumesField(checked = []) {
 }
 
 /** @param {{ everySeconds: number, atSeconds: number }} period */
-export function periodFields({ everySeconds, atSeconds }) {
+export function periodFields(period) {
   return sideBySide(
-    textField("Every", "every", { value: duration(everySeconds), hint: "Such as 15 min, 1 h or 1 d." }),
-    textField("At", "at", { value: duration(atSeconds), hint: "Offset into the period, in UTC: 10 min or 02:00." }),
+    textField("Every", "every", { value: duration(period.everySeconds), hint: "Such as 15 min, 1 h or 1 d." }),
+    textField("At", "at", { value: periodOffset(period), hint: "Offset into the period, in UTC: 10 min or 02:00." }),
   );
 }
 

@@ -59,6 +59,16 @@ export function duration(seconds) {
   return `${seconds / SECONDS[unit]} ${unit}`;
 }
 
+/**
+ * The offset into a schedule's period, as a time of day if it is one.
+ *
+ * @param {{ everySeconds: number, atSeconds: number }} period
+ */
+export function periodOffset({ everySeconds, atSeconds }) {
+  const isTimeOfDay = everySeconds % SECONDS.d === 0 && atSeconds < SECONDS.d && atSeconds % SECONDS.min === 0;
+  return isTimeOfDay ? new Date(atSeconds * 1000).toISOString().slice(11, 16) : duration(atSeconds);
+}
+
 /** @param {Quantity} seconds rounded to three digits */
 export function age(seconds) {
   if (seconds == null) {

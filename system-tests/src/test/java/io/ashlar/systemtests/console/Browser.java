@@ -102,6 +102,10 @@ final class Browser implements AutoCloseable {
         field.sendKeys(text);
     }
 
+    String value(String label) throws InterruptedException {
+        return field(label).getDomProperty("value");
+    }
+
     void choose(String label, String option) throws InterruptedException {
         field(label).findElement(By.xpath("option[normalize-space()='" + option + "']")).click();
     }

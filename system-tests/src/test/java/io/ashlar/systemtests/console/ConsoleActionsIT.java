@@ -192,6 +192,7 @@ final class ConsoleActionsIT {
         browser.submit("Cancel");
 
         browser.openForm("Edit nightly");
+        assertThat(browser.value("At")).isEqualTo("02:30");
         browser.type("Keep", "7");
         browser.click("Save");
         browser.awaitText("dialog", "This deletes up to 23 snapshots");
@@ -414,6 +415,7 @@ final class ConsoleActionsIT {
         show("schedules", "No schedules");
         show("jobs", "No jobs");
         show("audit", "Created volume db");
+        browser.awaitText("main", "Purged volume db from the trash");
 
         browser.click("Log out");
         cluster.logIn(browser, "bob", "admin");
