@@ -2703,9 +2703,7 @@ components:
         address: {type: string, description: Source address of the request}
         node: {type: integer, description: The node that received the request}
         action: {type: string, description: Method and path}
-        detail:
-          type: [string, 'null']
-          description: Query and body, without secrets; preceded by [ID=NAME] for a volume or snapshot selected by id
+        detail: {type: [string, 'null'], description: 'Query and body, without secrets'}
         token: {type: [string, 'null'], description: Name of the token that authenticated the request}
         summary: {type: [string, 'null'], description: The change in words; its wording may change}
     ClusterEvent:

@@ -50,6 +50,9 @@ class AuditSummaryTest extends ApiFixture {
                         "labelled volume db (labels: a=1)",
                         "deleted volume db",
                         "purged volume db from the trash");
+        assertThat(get("/v1/audit", ClusterSchemas.Audit[].class))
+                .extracting(ClusterSchemas.Audit::detail)
+                .endsWith("{\"labels\":{\"a\":\"1\"}}", null, null);
     }
 
     @Test

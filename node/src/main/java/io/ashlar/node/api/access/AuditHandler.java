@@ -35,6 +35,7 @@ public final class AuditHandler {
     }
 
     private static ClusterSchemas.Audit view(AuditEntry entry) {
+        String detail = AuditSummary.withoutNames(entry.detail());
         return new ClusterSchemas.Audit(
                 entry.index(),
                 Instant.ofEpochMilli(entry.millis()).truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -42,7 +43,7 @@ public final class AuditHandler {
                 entry.address(),
                 entry.node().value(),
                 entry.action(),
-                entry.detail().isEmpty() ? null : entry.detail(),
+                detail.isEmpty() ? null : detail,
                 entry.token().isEmpty() ? null : entry.token(),
                 AuditSummary.of(entry.action(), entry.detail()));
     }

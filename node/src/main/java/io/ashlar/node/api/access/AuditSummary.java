@@ -25,7 +25,7 @@ import tools.jackson.core.JsonToken;
 final class AuditSummary {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    /** A detail starts with the name of each object that the path selects by id. */
+    /** A stored detail starts with the name of each object that the path selects by id. */
     private static final Pattern NAME = Pattern.compile("\\G\\[([^=\\s]+)=(\\S+)](?: |$)");
 
     /** The query comes next, as {@link Map#toString} prints it. */
@@ -52,10 +52,15 @@ final class AuditSummary {
             if (parameters != null) {
                 Map<String, String> named = new LinkedHashMap<>(parameters);
                 named.replaceAll((_, value) -> names.getOrDefault(value, value));
-                return fill(template.text, named, fields(NAME.matcher(detail).replaceAll("")));
+                return fill(template.text, named, fields(withoutNames(detail)));
             }
         }
         return (action + " " + detail).strip();
+    }
+
+    /** The query and body of a stored detail. */
+    static String withoutNames(String detail) {
+        return NAME.matcher(detail).replaceAll("");
     }
 
     private static String fill(
