@@ -40,7 +40,8 @@ public final class SnapshotCodec {
      * Since 19 nodes have an address for NVMe, and hosts names; since 20 there are tokens and node
      * keys; since 21 a node can have several portals; since 22 hosts have NVMe keys, and nodes
      * claim ranges of controller ids; since 23 there are health mutes; since 24 format versions;
-     * since 25 the last recovery; since 26 a protobuf section, which takes all later additions.
+     * since 25 the last recovery; since 26 a protobuf section, which takes all later additions;
+     * since 27 that has the fields of format version 3.
      */
     private static final int VERSION = FormatVersion.NEWEST.state();
 

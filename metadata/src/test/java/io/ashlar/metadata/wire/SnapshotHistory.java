@@ -100,7 +100,8 @@ final class SnapshotHistory {
                     SnapshotHistory::withMutes,
                     SnapshotHistory::withBuilds,
                     SnapshotHistory::withRecovery,
-                    SnapshotHistory::withProtobufSection);
+                    SnapshotHistory::withProtobufSection,
+                    SnapshotHistory::withFormatVersion3);
 
     static final int NEWEST = OLDEST + LATER.size();
 
@@ -461,6 +462,13 @@ final class SnapshotHistory {
     private static Snapshot withBuilds(Snapshot snapshot) {
         Command registration = new Command.RegisterNode(Fixture.node(65, 1, "rack", 0));
         return after(snapshot, new Command.Announce(registration, new Build("0.2.0+1", 1, 2)));
+    }
+
+    /** Format version 3, and a value in each field that it adds. */
+    private static Snapshot withFormatVersion3(Snapshot snapshot) {
+        ControlState state = snapshot.state();
+        state = state.withVersions(state.versions().withActive(3));
+        return new Snapshot(state, snapshot.sessions());
     }
 
     /** Format version 2, and a value in each field of the message {@code State}. */
