@@ -67,6 +67,20 @@ final class AshlarCluster {
 
     /** Starts a cluster from another source tree, which must be built. */
     AshlarCluster(Workplace place, Path build, int volumeMebibytes, int slot, String security) {
+        this(place, build, volumeMebibytes, slot, security, List.of());
+    }
+
+    /**
+     * @param options more options of {@code ashlar dev}. With fewer than three nodes, only {@link
+     *     #request}, {@link #create} and the LUNs of volumes may be used.
+     */
+    AshlarCluster(
+            Workplace place,
+            Path build,
+            int volumeMebibytes,
+            int slot,
+            String security,
+            List<String> options) {
         this.build = build;
         this.network = "127.99." + slot + ".";
         this.place = place;
@@ -87,6 +101,7 @@ final class AshlarCluster {
                                 Integer.toString(PORT_OFFSET),
                                 "--volume-size",
                                 volumeMebibytes + "MiB"));
+        command.addAll(options);
         if (!security.isEmpty()) {
             configure(security);
             command.add("--secure");

@@ -2,11 +2,13 @@ package io.ashlar.benchmarks.peers;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -35,6 +37,15 @@ final class MirrorBenchmark implements Runnable {
     @Option(names = "--rounds", description = "Pairs of runs; default: 3.")
     private int rounds = 3;
 
+    @Option(names = "--nodes", description = "Of each cluster, 1 or 3; default: 1.")
+    private int nodes = 1;
+
+    @Option(names = "--build", description = "Another source tree to measure, which must be built.")
+    private @Nullable Path build;
+
+    @Option(names = "--profile", description = "A directory for a JFR recording of each node.")
+    private @Nullable Path profile;
+
     public static void main(String[] arguments) {
         System.exit(Programs.run(new MirrorBenchmark(), arguments));
     }
@@ -43,8 +54,10 @@ final class MirrorBenchmark implements Runnable {
     public void run() {
         Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
         try (Workplace place = new Workplace(home)) {
-            var source = new AshlarCluster(place, 1, 0, SECURITY);
-            var destination = new AshlarCluster(place, 1, 1, SECURITY);
+            Path measured = build == null ? home : build.toAbsolutePath();
+            var source = new AshlarCluster(place, measured, 1, 0, SECURITY, options("source"));
+            var destination =
+                    new AshlarCluster(place, measured, 1, 1, SECURITY, options("destination"));
             String invitation =
                     source.request("POST", "/v1/mirror-peers/destination/invitation", Map.of())
                             .path("secret")
@@ -55,16 +68,18 @@ final class MirrorBenchmark implements Runnable {
             Lun lun = source.volume("db").lun();
             Initiator initiator = new Initiator(place, false);
             initiator.fill(lun);
-            System.out.println(SourceTree.version(place, home));
+            System.out.println(SourceTree.version(place, measured));
 
-            long begun = System.nanoTime();
             source.request("PUT", MIRROR, Map.of("volumes", List.of("db")));
-            sync(source);
-            System.out.printf(
-                    Locale.ROOT,
-                    "first copy: %.0f MiB/s%n",
-                    MEBIBYTES * 1e9 / (System.nanoTime() - begun));
-            initiator.run(lun, LOAD, seconds); // warms up both clusters
+            timeCopy("first copy, on new nodes", source);
+            source.create("second", MEBIBYTES, Map.of());
+            initiator.fill(source.volume("second").lun());
+            source.request("PUT", MIRROR, Map.of("volumes", List.of("db", "second")));
+            timeCopy("first copy of a second volume", source);
+
+            if (rounds > 0) {
+                initiator.run(lun, LOAD, seconds); // warms up both clusters
+            }
             for (int round = 1; round <= rounds; round++) {
                 sync(source);
                 Sample running = measure(source, initiator, lun);
@@ -85,6 +100,26 @@ final class MirrorBenchmark implements Runnable {
                         host.p99() / paused.p99());
             }
         }
+    }
+
+    private List<String> options(String role) {
+        List<String> options = new ArrayList<>(List.of("--nodes", Integer.toString(nodes)));
+        if (profile != null) {
+            options.add(
+                    "--jvm-option=-XX:StartFlightRecording=settings=profile,filename="
+                            + profile.toAbsolutePath().resolve(role + "-%p.jfr"));
+        }
+        return options;
+    }
+
+    private static void timeCopy(String what, AshlarCluster source) {
+        long begun = System.nanoTime();
+        sync(source);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.0f MiB/s%n",
+                what,
+                MEBIBYTES * 1e9 / (System.nanoTime() - begun));
     }
 
     private record Sample(Initiator.Report host, long lagSeconds) {}
