@@ -1,6 +1,7 @@
 package io.ashlar.node;
 
 import io.ashlar.common.Check;
+import io.ashlar.common.NativeLibraries;
 import io.ashlar.node.configuration.ConfigurationFile;
 import io.ashlar.node.configuration.FileNames;
 import io.ashlar.node.configuration.NodeConfiguration;
@@ -8,6 +9,7 @@ import io.ashlar.node.logging.Logging;
 import io.ashlar.node.startup.NodeAssembly;
 import io.ashlar.node.startup.Umask;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,6 +41,7 @@ public final class Main {
         try {
             NodeConfiguration configuration = ConfigurationFile.read(file(arguments));
             Logging.configure(configuration);
+            NativeLibraries.prepare(List.of(configuration.metadataDirectory().resolve("native")));
             node =
                     NodeAssembly.start(
                             configuration,

@@ -5,6 +5,7 @@ import io.ashlar.api.ClusterSchemas;
 import io.ashlar.api.PlainHttp;
 import io.ashlar.cli.common.CliException;
 import io.ashlar.common.Reason;
+import io.ashlar.common.TrustedCas;
 import io.ashlar.security.ClusterTrust;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -15,7 +16,7 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.NoSuchAlgorithmException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,9 +105,12 @@ public final class ApiClient {
 
     private static SSLContext publicCas() {
         try {
-            return SSLContext.getDefault();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has TLS
+            return TrustedCas.ofSystem(System.getenv());
+        } catch (GeneralSecurityException | IOException e) {
+            throw CliException.failed(
+                    "this machine's CA certificates cannot be read: "
+                            + e.getMessage()
+                            + "; install the package ca-certificates, or correct SSL_CERT_FILE");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.cli.setup;
 
+import io.ashlar.common.NativeLibraries;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,9 @@ public final class RunCommand implements Runnable {
         String size = heap == null ? sized() : heap;
         Path cache = Path.of(System.getProperty("ashlar.serviceCache", ""));
         List<String> all = new ArrayList<>(NodeJvm.cacheOptions(cache, size, options));
+        // UCX's binding unpacks its library only there.
+        NativeLibraries.replacement(List.of())
+                .ifPresent(directory -> all.add("-Djava.io.tmpdir=" + directory));
         all.addAll(options);
         List<String> command = NodeJvm.node(config.file.toAbsolutePath(), size, all);
         if (isDryRun) {
