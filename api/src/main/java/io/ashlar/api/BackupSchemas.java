@@ -8,18 +8,26 @@ import org.jspecify.annotations.Nullable;
 public final class BackupSchemas {
     private BackupSchemas() {}
 
-    /** A backup repository, without its secrets. */
+    /**
+     * A backup repository, without its secrets.
+     *
+     * @param isCreated only in the response to a change: whether its location had no repository
+     */
     public record BackupRepository(
             String name,
             String url,
             @Nullable String endpoint,
             @Nullable String region,
-            @Nullable String accessKeyId) {}
+            @Nullable String accessKeyId,
+            @Nullable Boolean credentialChain,
+            @Nullable Boolean virtualHost,
+            @Nullable Boolean isCreated) {}
 
     /**
      * Request: a repository. The audit log masks the fields whose names contain "secret".
      *
      * @param keySecret the contents of its key file
+     * @param create whether a repository that the cluster knows may be created again, empty
      */
     public record SetBackupRepository(
             @Nullable String url,
@@ -28,7 +36,11 @@ public final class BackupSchemas {
             @Nullable String accessKeyId,
             @Nullable String secretAccessKey,
             @Nullable String keySecret,
-            @Nullable String caCertificates) {
+            @Nullable String caCertificates,
+            @Nullable String secretSessionToken,
+            @Nullable Boolean credentialChain,
+            @Nullable Boolean virtualHost,
+            @Nullable Boolean create) {
         @Override
         public String toString() {
             return "SetBackupRepository[" + url + "]";
@@ -36,13 +48,15 @@ public final class BackupSchemas {
     }
 
     /** Whether one node can read and write a repository. */
-    public record RepositoryCheck(int node, @Nullable String problem) {}
+    public record RepositoryCheck(
+            int node, @Nullable String problem, @Nullable Boolean mayDelete) {}
 
     /**
      * A retained backup.
      *
      * @param volumes their sizes, by name
-     * @param isDamaged absent unless one of this cluster's policies writes its series
+     * @param isDamaged absent if no damage is known, and none of this cluster's policies writes its
+     *     series
      */
     public record VolumeBackup(
             String id,
@@ -50,6 +64,28 @@ public final class BackupSchemas {
             String time,
             SortedMap<String, Long> volumes,
             @Nullable Boolean isDamaged) {}
+
+    /**
+     * The backups that one policy has written.
+     *
+     * @param isActive whether one of this cluster's policies writes it
+     * @param problem why backups may be missing from the list
+     */
+    public record BackupSeries(
+            String id,
+            @Nullable String policy,
+            boolean isActive,
+            List<VolumeBackup> backups,
+            @Nullable String problem) {}
+
+    /**
+     * The result of a deletion or of pruning.
+     *
+     * @param isComplete false while it continues; the same request then waits for it again
+     * @param deleted the ids of backups
+     */
+    public record BackupCleanup(
+            boolean isComplete, List<String> deleted, long freedBytes, List<String> problems) {}
 
     /** Request: a policy. An absent field is unchanged, or has its default. */
     public record SetBackupPolicy(
@@ -62,9 +98,12 @@ public final class BackupSchemas {
             @Nullable Integer keepWeekly,
             @Nullable Integer keepMonthly,
             @Nullable Long bytesPerSecond,
-            @Nullable Long verifySeconds) {}
+            @Nullable Long verifySeconds,
+            @Nullable List<String> labels,
+            @Nullable String project,
+            @Nullable Boolean forgetLost) {}
 
-    /** A policy and its progress. */
+    /** A policy and its progress. The fields after {@code repositoryBytes} are absent if empty. */
     public record BackupPolicy(
             String name,
             String repository,
@@ -86,7 +125,13 @@ public final class BackupSchemas {
             @Nullable String verified,
             @Nullable String error,
             List<String> damaged,
-            long repositoryBytes) {}
+            long repositoryBytes,
+            @Nullable List<String> labels,
+            @Nullable String project,
+            @Nullable List<String> selectedVolumes,
+            @Nullable List<String> lostVolumes,
+            @Nullable String unreadable,
+            @Nullable Boolean isDeletionDenied) {}
 
     /** What a policy is doing. */
     public record BackupTask(
@@ -114,5 +159,11 @@ public final class BackupSchemas {
             @Nullable Boolean encrypted) {}
 
     /** A volume that is being filled. */
-    public record Fill(String volume, long bytes, String source, @Nullable Long job, int percent) {}
+    public record Fill(
+            String volume,
+            long bytes,
+            String source,
+            @Nullable Long job,
+            int percent,
+            @Nullable String warning) {}
 }

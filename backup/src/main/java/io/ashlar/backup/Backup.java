@@ -1,8 +1,11 @@
 package io.ashlar.backup;
 
 import io.ashlar.backup.store.StorageException;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +13,27 @@ import org.jspecify.annotations.Nullable;
  *
  * @param millis the time of its snapshots
  * @param volumes their sizes, by name
+ * @param isDamaged whether the repository shows that a part of it cannot be restored
  */
 public record Backup(
-        UUID series, long run, String policy, long millis, SortedMap<String, Long> volumes) {
+        UUID series,
+        long run,
+        String policy,
+        long millis,
+        SortedMap<String, Long> volumes,
+        boolean isDamaged) {
+    private static final Pattern ID = Pattern.compile("([0-9a-f]{8})-([1-9]\\d{0,9})");
+
+    /** The parts of an id. */
+    public record Id(String series, long run) {
+        public static Optional<Id> parse(String text) {
+            Matcher id = ID.matcher(text);
+            return id.matches()
+                    ? Optional.of(new Id(id.group(1), Long.parseLong(id.group(2))))
+                    : Optional.empty();
+        }
+    }
+
     /** How users name it. */
     public String id() {
         return id(series, run);
@@ -33,6 +54,11 @@ public record Backup(
     }
 
     public static String id(UUID series, long run) {
-        return series.toString().substring(0, 8) + "-" + run;
+        return id(series) + "-" + run;
+    }
+
+    /** How users name a series. */
+    public static String id(UUID series) {
+        return series.toString().substring(0, 8);
     }
 }

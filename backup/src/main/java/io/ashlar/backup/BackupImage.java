@@ -33,7 +33,7 @@ public final class BackupImage implements Image {
      * @throws StorageException if the backup has no volume of this name
      */
     public static BackupImage of(Series series, long run, String name) {
-        List<Manifest.Volume> volumes = series.manifest(run).volumes();
+        List<Manifest.Volume> volumes = series.history().manifest(run).volumes();
         for (Manifest.Volume volume : volumes) {
             if (volume.settings().name().equals(name)) {
                 return new BackupImage(series, volume);
@@ -64,6 +64,11 @@ public final class BackupImage implements Image {
                 continue;
             }
             Location first = adjacent.getFirst();
+            if (first.equals(Location.UNREADABLE)) {
+                throw StorageException.damaged(
+                        "the slice at byte " + slice * SLICE_BYTES,
+                        "the cluster could not read it during the backup");
+            }
             int bytes = adjacent.stream().mapToInt(Location::length).sum();
             byte[] records =
                     series.store()

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,12 +22,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of a run: stores the snapshots, checks the result, and uploads a pending manifest.
- * The caller commits that and then {@linkplain Series#publish publishes} it. An attempt only adds
+ * The caller commits that and then {@linkplain History#publish publishes} it. An attempt only adds
  * objects under new names, so one that crashes or is superseded harms nothing.
  */
 public final class BackupWriter {
@@ -104,10 +106,29 @@ public final class BackupWriter {
         this.packs = new PackWriter(series, plan.run(), random, executor, limits.packBytes());
     }
 
-    /** Returns the pending manifest. */
+    /**
+     * Returns the pending manifest. After a failure, it deletes the packs that no checkpoint has,
+     * so that retries do not fill the repository.
+     *
+     * @throws SeriesTakenException if the run can no longer be published
+     */
     public ObjectId write(WallClock clock) {
         series.repository().checkMarker();
-        Set<ObjectId> avoided = series.damagedPacks();
+        Manifest previous = plan.previous();
+        series.history().checkIsFree(previous == null ? 0 : previous.run(), plan.run());
+        series.repository().catalog().register(series.id(), plan.policy());
+        try {
+            return store(clock);
+        } catch (CancellationException e) {
+            throw e;
+        } catch (RuntimeException e) {
+            packs.discardUnnamed();
+            throw e;
+        }
+    }
+
+    private ObjectId store(WallClock clock) {
+        Set<ObjectId> sparse = new HashSet<>();
         List<Manifest.Volume> previous = List.of();
         Manifest last = plan.previous();
         if (last != null) {
@@ -116,16 +137,20 @@ public final class BackupWriter {
             Manifest.liveBytes(previous)
                     .forEach((pack, live) -> {
                         if (live < sizes.getOrDefault(pack, 0) / 2) {
-                            avoided.add(pack);
+                            sparse.add(pack);
                         }
                     });
         }
-        List<Manifest.Volume> volumes = copy(previous, avoided, checkpoint());
+        List<Manifest.Volume> volumes =
+                copy(
+                        previous,
+                        new VolumeCopier.Avoided(series.damagedPacks(), sparse),
+                        checkpoint());
         for (int round = 1; ; round++) {
-            Set<ObjectId> damaged = series.checkSizes(packsOf(volumes));
-            damaged.addAll(series.damagedPacks());
+            Set<ObjectId> damaged = series.checkPacks(packsOf(volumes));
             List<Manifest.Volume> trusted = sample(volumes, damaged);
             damaged.retainAll(packsOf(volumes).keySet());
+            damaged.remove(ObjectId.UNREADABLE);
             if (damaged.isEmpty() && trusted.size() == volumes.size()) {
                 listener.onProgress(progress());
                 return putPending(volumes, catalog(clock.millis()), 0);
@@ -135,7 +160,7 @@ public final class BackupWriter {
                         "the repository keeps returning other data than was stored",
                         "check its server and disks");
             }
-            volumes = copy(trusted, damaged, null);
+            volumes = copy(trusted, new VolumeCopier.Avoided(damaged, Set.of()), null);
         }
     }
 
@@ -145,16 +170,13 @@ public final class BackupWriter {
 
     private @Nullable Manifest checkpoint() {
         ObjectId id = plan.checkpoint();
-        try {
-            return id == null ? null : series.pending(id);
-        } catch (StorageException e) {
-            e.rethrowUnlessDataLoss();
-            return null;
-        }
+        return id == null ? null : series.history().pending(id).orElse(null);
     }
 
     private List<Manifest.Volume> copy(
-            List<Manifest.Volume> previous, Set<ObjectId> avoided, @Nullable Manifest checkpoint) {
+            List<Manifest.Volume> previous,
+            VolumeCopier.Avoided avoided,
+            @Nullable Manifest checkpoint) {
         List<Manifest.Volume> volumes = new ArrayList<>();
         long before = 0;
         for (SnapshotSource source : plan.volumes()) {
@@ -235,14 +257,19 @@ public final class BackupWriter {
                 int inPage = pick(page.present().stream().boxed().toList());
                 long slice = index * IndexPage.SLICES + inPage;
                 location = Objects.requireNonNull(page.get(inPage));
+                if (location.equals(Location.UNREADABLE)) {
+                    continue;
+                }
                 byte[] stored = series.read(location, Content.Kind.SLICE, slice);
                 SnapshotSource source = plan.volumes().get(volumes.indexOf(volume));
                 if (!Arrays.equals(stored, VolumeCopier.readSlices(source, slice, 1))) {
                     trusted.remove(volume);
-                    series.markDamaged(location.pack());
+                    series.markWrong(location.pack());
                 }
+            } catch (SnapshotSource.UnreadableException _) {
+                // There is nothing to compare with.
             } catch (StorageException e) {
-                e.rethrowUnlessDataLoss();
+                e.rethrowUnlessAboutObject();
                 series.markDamaged(location.pack());
                 damaged.add(location.pack());
             }
@@ -259,6 +286,10 @@ public final class BackupWriter {
         Manifest last = plan.previous();
         List<Manifest.CatalogEntry> catalog =
                 new ArrayList<>(last == null ? List.of() : last.catalog());
+        Set<Long> deleted = RunListing.of(series).deleted();
+        // The predecessor stays, since the catalog is what names it.
+        catalog.removeIf(entry ->
+                deleted.contains(entry.run()) && last != null && entry.run() != last.run());
         SortedMap<String, Long> volumes = new TreeMap<>();
         plan.volumes()
                 .forEach(
@@ -278,15 +309,23 @@ public final class BackupWriter {
     private ObjectId putPending(
             List<Manifest.Volume> volumes, List<Manifest.CatalogEntry> catalog, long nextPage) {
         ObjectId id = packs.nextId();
-        series.putPending(
-                id,
-                new Manifest(
-                        plan.policy(), plan.run(), volumes, packsOf(volumes), catalog, nextPage));
+        packs.onNamed();
+        series.history()
+                .putPending(
+                        id,
+                        new Manifest(
+                                plan.policy(),
+                                plan.run(),
+                                volumes,
+                                packsOf(volumes),
+                                catalog,
+                                nextPage));
         return id;
     }
 
     private SortedMap<ObjectId, Integer> packsOf(List<Manifest.Volume> volumes) {
         sizes.putAll(packs.sizes());
+        sizes.put(ObjectId.UNREADABLE, 0);
         SortedMap<ObjectId, Integer> referenced = new TreeMap<>();
         Manifest.liveBytes(volumes)
                 .keySet()

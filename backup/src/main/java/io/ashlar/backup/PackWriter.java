@@ -4,12 +4,15 @@ import io.ashlar.backup.format.Content;
 import io.ashlar.backup.format.Location;
 import io.ashlar.backup.format.ObjectCipher;
 import io.ashlar.backup.format.ObjectId;
+import io.ashlar.backup.store.StorageException;
 import io.ashlar.common.Nonces;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -30,6 +33,9 @@ final class PackWriter {
 
     /** Each returns its buffer, for reuse. */
     private final Deque<Future<byte[]>> uploads = new ArrayDeque<>();
+
+    /** The packs that no manifest or checkpoint can name yet. */
+    private final List<ObjectId> unnamed = new ArrayList<>();
 
     private long serial;
     private @Nullable OpenPack open;
@@ -88,6 +94,7 @@ final class PackWriter {
                     return full;
                 }));
         sizes.put(pack.id(), length);
+        unnamed.add(pack.id());
         open = null;
         position = 0;
     }
@@ -97,6 +104,27 @@ final class PackWriter {
         upload();
         while (!uploads.isEmpty()) {
             buffer = Futures.await(uploads.remove());
+        }
+    }
+
+    /** Call before a manifest or checkpoint is uploaded. */
+    void onNamed() {
+        unnamed.clear();
+    }
+
+    /** Ends a failed attempt. What it cannot delete is left for pruning. */
+    void discardUnnamed() {
+        for (Future<byte[]> upload : uploads) {
+            try {
+                Futures.await(upload);
+            } catch (StorageException _) {
+                // The attempt reports its first failure.
+            }
+        }
+        try {
+            unnamed.forEach(pack -> series.store().delete(series.name(Series.PACKS, pack)));
+        } catch (StorageException _) {
+            // The store is unreachable, or the credentials may not delete.
         }
     }
 

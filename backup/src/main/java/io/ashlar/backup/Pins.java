@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -46,6 +47,20 @@ public final class Pins {
         }
     }
 
+    /** Those of the runs that are known to have no pin. */
+    public Set<Long> unpinned(Set<Long> runs, long nowMillis) {
+        Set<Long> free = new TreeSet<>(runs);
+        if (!runs.isEmpty()) {
+            free.removeAll(runs(nowMillis).orElse(runs));
+        }
+        return free;
+    }
+
+    /** Whether a pin is known to keep any backup. */
+    public boolean isAnyListed(long nowMillis) {
+        return !pinned(series.list(Series.PINS), nowMillis).isEmpty();
+    }
+
     /** The pinned runs; empty if they are unknown. */
     Optional<Set<Long>> runs(long nowMillis) {
         List<ObjectStore.Entry> entries = series.list(Series.PINS);
@@ -53,6 +68,10 @@ public final class Pins {
             series.store().put(series.name(Series.PINS, SENTINEL), CONTENTS);
             return Optional.empty();
         }
+        return Optional.of(pinned(entries, nowMillis));
+    }
+
+    private static Set<Long> pinned(List<ObjectStore.Entry> entries, long nowMillis) {
         Set<Long> runs = new HashSet<>();
         for (ObjectStore.Entry entry : entries) {
             Matcher pin = PIN.matcher(entry.name());
@@ -60,7 +79,7 @@ public final class Pins {
                 runs.add(Long.valueOf(pin.group(1)));
             }
         }
-        return Optional.of(runs);
+        return runs;
     }
 
     /** Deletes the pins of runs that are gone. */

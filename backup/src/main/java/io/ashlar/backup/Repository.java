@@ -1,13 +1,10 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.format.Content;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -15,13 +12,14 @@ import java.util.regex.Pattern;
 
 /** A store with a marker that matches the key. Thread-safe. */
 public final class Repository implements AutoCloseable {
-    private static final String SERIES = "series";
+    static final String SERIES = "series";
     private static final int FORMAT = 1;
     private static final Pattern MARKER =
             Pattern.compile("Ashlar backup repository\nformat (\\d{1,9})\n(.*)", Pattern.DOTALL);
 
     private final ObjectStore store;
     private final RepositoryKey key;
+    private boolean isNew;
 
     private Repository(ObjectStore store, RepositoryKey key) {
         this.store = store;
@@ -41,7 +39,8 @@ public final class Repository implements AutoCloseable {
     private static Repository open(ObjectStore store, RepositoryKey key, boolean mayCreate) {
         Repository repository = new Repository(store, key);
         try {
-            if (mayCreate && repository.marker().isEmpty()) {
+            Content.loadLibrary();
+            if (mayCreate && !existsIn(store)) {
                 repository.create();
             }
             repository.checkMarker();
@@ -59,14 +58,24 @@ public final class Repository implements AutoCloseable {
                     "write it as docs/backup-format.md describes, or use an empty location");
         }
         String marker = "Ashlar backup repository\nformat " + FORMAT + "\n" + keyLine();
-        store.put(ObjectStore.MARKER, marker.getBytes(StandardCharsets.US_ASCII));
+        isNew = store.put(ObjectStore.MARKER, marker.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Whether {@link #openOrCreate} has created it. */
+    public boolean isNew() {
+        return isNew;
+    }
+
+    /** Whether the store has a repository, with any key. */
+    public static boolean existsIn(ObjectStore store) {
+        return marker(store).isPresent();
     }
 
     private String keyLine() {
         return "key " + key.fingerprint() + "\n";
     }
 
-    private Optional<String> marker() {
+    private static Optional<String> marker(ObjectStore store) {
         try {
             return Optional.of(
                     new String(store.get(ObjectStore.MARKER), StandardCharsets.US_ASCII));
@@ -80,7 +89,7 @@ public final class Repository implements AutoCloseable {
 
     /** Throws unless the store is reachable, and is this repository. */
     public void checkMarker() {
-        Matcher marker = MARKER.matcher(marker().orElse(""));
+        Matcher marker = MARKER.matcher(marker(store).orElse(""));
         if (!marker.matches()) {
             throw StorageException.unavailable(
                     "the location has no valid object " + ObjectStore.MARKER,
@@ -97,59 +106,28 @@ public final class Repository implements AutoCloseable {
         }
     }
 
-    /** Writes and deletes an object. */
-    public void checkWritable(UUID unique) {
-        store.put("probe-" + unique, new byte[1]);
-        store.delete("probe-" + unique);
+    /**
+     * Writes an object beside the series, and returns whether it can delete it again. The name is
+     * fixed, so that no more than one stays for each node.
+     */
+    public boolean checkWritable(int node) {
+        String name = SERIES + "/probe-" + node;
+        store.put(name, new byte[1]);
+        return series(new UUID(0, 0)).tryToDelete(name);
     }
 
     public Series series(UUID id) {
         return new Series(this, store, key, id, SERIES + "/" + id);
     }
 
-    private List<Series> allSeries() {
-        List<Series> all = new ArrayList<>();
-        for (ObjectStore.Entry entry : store.list(SERIES)) {
-            if (entry.name().matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}")) {
-                all.add(series(UUID.fromString(entry.name())));
-            }
-        }
-        return all;
+    public Catalog catalog() {
+        return new Catalog(this, store, key);
     }
 
-    /** The retained backups of all series, oldest first. */
-    public List<Backup> backups() {
-        return allSeries().stream()
-                .flatMap(series -> series.backups().stream())
-                .sorted(Comparator.comparingLong(Backup::millis).thenComparingLong(Backup::run))
-                .toList();
-    }
-
-    /**
-     * Finds a retained backup.
-     *
-     * @param name its id, or a policy for that policy's newest backup
-     */
-    public Backup find(String name) {
-        List<Backup> all = backups();
-        Optional<Backup> byId = all.stream().filter(backup -> backup.id().equals(name)).findFirst();
-        if (byId.isPresent()) {
-            return byId.get();
-        }
-        List<Backup> ofPolicy =
-                all.stream().filter(backup -> backup.policy().equals(name)).toList();
-        if (ofPolicy.isEmpty()) {
-            throw new StorageException(
-                    StorageException.Kind.MISSING,
-                    "the repository has no backup or policy '" + name + "'; list the backups");
-        }
-        if (ofPolicy.stream().map(Backup::series).distinct().count() > 1) {
-            // The newest may be another cluster's, or that of volumes which were just recreated.
-            throw StorageException.invalid(
-                    "several series of backups have the policy name '" + name + "'",
-                    "list the backups, and give the id of one");
-        }
-        return Collections.max(ofPolicy, Comparator.comparingLong(Backup::run));
+    /** Removes the traces of a series that has no objects left. */
+    void remove(Series series) {
+        store.deleteDirectory(SERIES + "/" + series.id());
+        catalog().unregister(series.id());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.backup;
 
+import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.Manifest.CatalogEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,8 +11,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Which backups to keep: the {@code last} ones, and the newest of each of that many days, ISO weeks
@@ -46,6 +50,34 @@ public record Retention(int last, int daily, int weekly, int monthly) {
             }
         }
         return next;
+    }
+
+    /** The runs of a catalog that are not retained, also those within their grace period. */
+    public Set<Long> surplus(Manifest newest, SeriesContents contents) {
+        List<CatalogEntry> existing =
+                newest.catalog().stream()
+                        .filter(entry -> contents.backup(entry.run()).isPresent())
+                        .toList();
+        Set<Long> damaged =
+                contents.backups().stream()
+                        .filter(Backup::isDamaged)
+                        .map(Backup::run)
+                        .collect(Collectors.toSet());
+        Set<Long> surplus = new TreeSet<>();
+        Stream.concat(newest.catalog().stream(), apply(existing, damaged, _ -> false, 1).stream())
+                .filter(entry -> !entry.isRetained())
+                .forEach(entry -> surplus.add(entry.run()));
+        return surplus;
+    }
+
+    /** The runs of a catalog whose grace period is over. */
+    public static Set<Long> expired(Manifest newest, long nowMillis) {
+        return newest.catalog().stream()
+                .filter(entry ->
+                        !entry.isRetained()
+                                && nowMillis - entry.retiredMillis() >= GRACE.toMillis())
+                .map(CatalogEntry::run)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Set<Long> select(List<CatalogEntry> newestFirst) {

@@ -4,14 +4,12 @@ import io.ashlar.backup.format.Content;
 import io.ashlar.backup.format.IndexPage;
 import io.ashlar.backup.format.Location;
 import io.ashlar.backup.format.Manifest;
-import io.ashlar.backup.format.ManifestCodec;
 import io.ashlar.backup.format.ObjectCipher;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +27,12 @@ public final class Series {
     static final String DAMAGED = "damaged";
     static final String PINS = "pins";
 
+    /** The contents of a mark that a verification may remove. A listing tells it by its size. */
+    private static final byte[] UNREADABLE = "unreadable\n".getBytes(StandardCharsets.US_ASCII);
+
+    /** The mark of a pack that authenticates, and differs from the snapshot. */
+    private static final byte[] WRONG = "damaged\n".getBytes(StandardCharsets.US_ASCII);
+
     private final Repository repository;
     private final ObjectStore store;
     private final RepositoryKey key;
@@ -41,6 +45,10 @@ public final class Series {
         this.key = key;
         this.id = id;
         this.root = root;
+    }
+
+    public UUID id() {
+        return id;
     }
 
     Repository repository() {
@@ -67,85 +75,26 @@ public final class Series {
         return new Pins(this);
     }
 
-    // ---- manifests
-
-    void putPending(ObjectId object, Manifest manifest) {
-        store.put(name(PENDING, object), ManifestCodec.seal(key, id, object, manifest));
+    public History history() {
+        return new History(this, key);
     }
 
-    Manifest pending(ObjectId object) {
-        return ManifestCodec.open(key, id, object.run(), store.get(name(PENDING, object)));
+    /** The name of a run's manifest or, with a suffix of {@link RunListing}, of a fact about it. */
+    String runName(long run, String suffix) {
+        return name(MANIFESTS, String.format(Locale.ROOT, "%010d%s", run, suffix));
     }
 
-    /**
-     * Makes a committed manifest visible, and returns it. Repeating this is harmless, and repairs
-     * either copy from the other.
-     */
-    public Manifest publish(ObjectId committed) {
-        repository.checkMarker();
-        String pendingName = name(PENDING, committed);
-        String publishedName = manifestName(committed.run());
-        byte[] pending = intactManifest(pendingName, committed.run());
-        byte[] published = intactManifest(publishedName, committed.run());
-        byte[] intact = pending != null ? pending : published;
-        if (intact == null) {
-            throw StorageException.damaged(
-                    "backup " + Backup.id(id, committed.run()),
-                    "both copies of its manifest are lost");
-        }
-        if (pending == null || published == null) {
-            store.put(pending == null ? pendingName : publishedName, intact);
-        }
-        return ManifestCodec.open(key, id, committed.run(), intact);
-    }
-
-    private byte @Nullable [] intactManifest(String name, long run) {
+    /** Returns false if the credentials may not delete. */
+    boolean tryToDelete(String name) {
         try {
-            byte[] object = store.get(name);
-            ManifestCodec.open(key, id, run, object);
-            return object;
+            store.delete(name);
+            return true;
         } catch (StorageException e) {
-            e.rethrowUnlessDataLoss();
-            return null;
-        }
-    }
-
-    String manifestName(long run) {
-        return name(MANIFESTS, String.format(Locale.ROOT, "%010d", run));
-    }
-
-    /** A published manifest. */
-    public Manifest manifest(long run) {
-        return ManifestCodec.open(key, id, run, store.get(manifestName(run)));
-    }
-
-    /** The retained backups, according to the newest intact manifest. */
-    public List<Backup> backups() {
-        List<Long> runs =
-                list(MANIFESTS).stream()
-                        .map(ObjectStore.Entry::name)
-                        .filter(name -> name.matches("\\d{10}"))
-                        .map(Long::valueOf)
-                        .sorted(Comparator.reverseOrder())
-                        .toList();
-        for (long run : runs) {
-            try {
-                Manifest newest = manifest(run);
-                return newest.catalog().stream()
-                        .filter(Manifest.CatalogEntry::isRetained)
-                        .map(entry ->
-                                new Backup(
-                                        id,
-                                        entry.run(),
-                                        newest.policy(),
-                                        entry.millis(),
-                                        entry.volumes()))
-                        .toList();
-            } catch (StorageException e) {
-                e.rethrowUnlessDataLoss();
+            if (e.kind() != StorageException.Kind.UNDELETABLE) {
+                throw e;
             }
+            return false;
         }
-        return List.of();
     }
 
     // ---- packs
@@ -162,27 +111,53 @@ public final class Series {
 
     /** Records that the next run must not reference this pack. */
     void markDamaged(ObjectId pack) {
-        store.put(name(DAMAGED, pack), "damaged\n".getBytes(StandardCharsets.US_ASCII));
+        store.put(name(DAMAGED, pack), UNREADABLE);
+    }
+
+    /** Like {@link #markDamaged}, but no verification removes the mark. */
+    void markWrong(ObjectId pack) {
+        if (!store.put(name(DAMAGED, pack), WRONG) && tryToDelete(name(DAMAGED, pack))) {
+            store.put(name(DAMAGED, pack), WRONG);
+        }
+    }
+
+    /** For a pack that has been authenticated, such as one that is back from an archive. */
+    void unmark(ObjectId pack) {
+        if (store.size(name(DAMAGED, pack)).orElse(-1) == UNREADABLE.length) {
+            tryToDelete(name(DAMAGED, pack));
+        }
     }
 
     Set<ObjectId> damagedPacks() {
-        Set<ObjectId> packs = new HashSet<>();
+        Set<ObjectId> packs = new HashSet<>(Set.of(ObjectId.UNREADABLE));
         list(DAMAGED).forEach(entry -> ObjectId.parse(entry.name()).ifPresent(packs::add));
         return packs;
     }
 
-    /** Returns and marks those of the packs that are missing, or have another size. */
-    Set<ObjectId> checkSizes(Map<ObjectId, Integer> expected) {
-        Map<String, Long> listed = new HashMap<>();
-        list(PACKS).forEach(entry -> listed.put(entry.name(), entry.bytes()));
-        Set<ObjectId> wrong = new HashSet<>();
-        expected.forEach((pack, bytes) -> {
-            if (listed.getOrDefault(pack.toString(), -1L) != (long) bytes
-                    && store.size(name(PACKS, pack)).orElse(-1) != bytes) {
+    /** Marks the packs that are missing, archived or have another size. Returns all marked ones. */
+    Set<ObjectId> checkPacks(Map<ObjectId, Integer> sizes) {
+        Set<ObjectId> damaged = damagedPacks();
+        Map<String, ObjectStore.Entry> listed = new HashMap<>();
+        list(PACKS).forEach(entry -> listed.put(entry.name(), entry));
+        sizes.forEach((pack, bytes) -> {
+            if (!damaged.contains(pack) && !isPresent(pack, bytes, listed.get(pack.toString()))) {
                 markDamaged(pack);
-                wrong.add(pack);
+                damaged.add(pack);
             }
         });
-        return wrong;
+        return damaged;
+    }
+
+    private boolean isPresent(ObjectId pack, int bytes, ObjectStore.@Nullable Entry listed) {
+        if (listed == null || listed.bytes() != bytes) {
+            return store.size(name(PACKS, pack)).orElse(-1) == bytes;
+        }
+        try {
+            // An object that is restored from an archive keeps its storage class.
+            return !listed.isArchived() || store.get(name(PACKS, pack), 0, 1).length == 1;
+        } catch (StorageException e) {
+            e.rethrowUnlessAboutObject();
+            return false;
+        }
     }
 }

@@ -36,5 +36,15 @@ public interface SnapshotSource {
      */
     Extents extents(long offset, @Nullable UUID base);
 
+    /**
+     * @throws UnreadableException if the cluster has lost a part of the range
+     */
     byte[] read(long offset, int length);
+
+    /** No retry can read this data. */
+    final class UnreadableException extends RuntimeException {
+        public UnreadableException(String message) {
+            super(message);
+        }
+    }
 }

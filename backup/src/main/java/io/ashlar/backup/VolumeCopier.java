@@ -35,25 +35,33 @@ final class VolumeCopier {
         void onPageDone(long nextPage);
     }
 
-    /** Consecutive slices from {@code first} on; null for zeros. */
-    private record Piece(long first, @Nullable Content[] slices) {}
+    /**
+     * Packs whose slices are read again.
+     *
+     * @param sparse intact ones, which can stay in use for slices that are unreadable now
+     */
+    record Avoided(Set<ObjectId> damaged, Set<ObjectId> sparse) {
+        boolean contains(ObjectId pack) {
+            return damaged.contains(pack) || sparse.contains(pack);
+        }
+    }
+
+    /** Consecutive slices from {@code first} on; null for zeros, and for unreadable ones. */
+    private record Piece(long first, @Nullable Content[] slices, BitSet unreadable) {}
 
     private final Series series;
     private final SnapshotSource source;
     private final PackWriter packs;
     private final ExecutorService executor;
-    private final Set<ObjectId> avoided;
+    private final Avoided avoided;
     private final Listener listener;
 
-    /**
-     * @param avoided packs that the new backup must not reference
-     */
     VolumeCopier(
             Series series,
             SnapshotSource source,
             PackWriter packs,
             ExecutorService executor,
-            Set<ObjectId> avoided,
+            Avoided avoided,
             Listener listener) {
         this.series = series;
         this.source = source;
@@ -102,8 +110,10 @@ final class VolumeCopier {
                     || isCut
                     || !data.isEmpty()
                     || !zeros.isEmpty()
-                    || !Collections.disjoint(avoided, page.liveBytes().keySet())) {
-                page = rewrite(index, load(index, page, shared, data), data, zeros);
+                    || page.liveBytes().keySet().stream().anyMatch(avoided::contains)) {
+                BitSet changes = (BitSet) data.clone();
+                changes.or(zeros);
+                page = rewrite(index, load(index, page, shared, data), data, zeros, changes);
             }
             if (page != null) {
                 pages.put(index, page);
@@ -131,7 +141,7 @@ final class VolumeCopier {
         try {
             page = series.page(index, reference);
         } catch (StorageException e) {
-            e.rethrowUnlessDataLoss();
+            e.rethrowUnlessAboutObject();
             series.markDamaged(reference.location().pack());
             new ExtentCursor(source, null, start, source.settings().bytes())
                     .take(index, data, new BitSet());
@@ -148,8 +158,13 @@ final class VolumeCopier {
         return page;
     }
 
-    /** Returns null if the page has only zeros. */
-    private Manifest.@Nullable Page rewrite(long index, IndexPage page, BitSet data, BitSet zeros) {
+    /**
+     * Returns null if the page has only zeros.
+     *
+     * @param changes the slices whose former contents are out of date
+     */
+    private Manifest.@Nullable Page rewrite(
+            long index, IndexPage page, BitSet data, BitSet zeros, BitSet changes) {
         zeros.and(page.present());
         data.or(zeros);
         Deque<Future<Piece>> reads = new ArrayDeque<>();
@@ -157,12 +172,12 @@ final class VolumeCopier {
             int count = Math.min(data.nextClearBit(from) - from, SLICES_PER_READ);
             long first = index * IndexPage.SLICES + from;
             if (reads.size() == READS_MAX) {
-                store(Futures.await(reads.remove()), page);
+                store(Futures.await(reads.remove()), page, changes);
             }
             reads.add(executor.submit(() -> read(first, count)));
             from = data.nextSetBit(from + count);
         }
-        reads.forEach(read -> store(Futures.await(read), page));
+        reads.forEach(read -> store(Futures.await(read), page, changes));
         SortedMap<ObjectId, Integer> live = page.bytesByPack();
         if (live.isEmpty()) {
             return null;
@@ -173,15 +188,31 @@ final class VolumeCopier {
     }
 
     private Piece read(long first, int count) {
-        byte[] data = readSlices(source, first, count);
-        @Nullable Content[] slices = new Content[count];
+        var piece = new Piece(first, new Content[count], new BitSet());
+        if (!tryToRead(piece, 0, count)) {
+            for (int i = 0; i < count; i++) {
+                piece.unreadable().set(i, count == 1 || !tryToRead(piece, i, 1));
+            }
+        }
+        return piece;
+    }
+
+    private boolean tryToRead(Piece piece, int from, int count) {
+        long first = piece.first() + from;
+        byte[] data;
+        try {
+            data = readSlices(source, first, count);
+        } catch (SnapshotSource.UnreadableException _) {
+            return false;
+        }
         for (int i = 0; i < count; i++) {
             int at = i * SLICE_BYTES;
             if (!Arrays.equals(data, at, at + SLICE_BYTES, ZEROS, 0, SLICE_BYTES)) {
-                slices[i] = Content.of(Content.Kind.SLICE, first + i, data, at, SLICE_BYTES);
+                piece.slices()[from + i] =
+                        Content.of(Content.Kind.SLICE, first + i, data, at, SLICE_BYTES);
             }
         }
-        return new Piece(first, slices);
+        return true;
     }
 
     /** Pads a volume's last slice with zeros. */
@@ -193,13 +224,20 @@ final class VolumeCopier {
         return data.length == length ? data : Arrays.copyOf(data, length);
     }
 
-    private void store(Piece piece, IndexPage page) {
-        long slice = piece.first();
-        for (Content content : piece.slices()) {
-            page.set(
-                    (int) (slice++ % IndexPage.SLICES),
-                    content == null ? null : packs.add(content));
+    private void store(Piece piece, IndexPage page, BitSet changes) {
+        int count = piece.slices().length;
+        for (int i = 0; i < count; i++) {
+            int slice = (int) ((piece.first() + i) % IndexPage.SLICES);
+            Content content = piece.slices()[i];
+            Location former = page.get(slice);
+            if (!piece.unreadable().get(i)) {
+                page.set(slice, content == null ? null : packs.add(content));
+            } else if (former == null
+                    || changes.get(slice)
+                    || avoided.damaged().contains(former.pack())) {
+                page.set(slice, Location.UNREADABLE);
+            }
         }
-        listener.onRead(slice * SLICE_BYTES, piece.slices().length * SLICE_BYTES);
+        listener.onRead((piece.first() + count) * SLICE_BYTES, count * SLICE_BYTES);
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.backup.format.IndexPage;
 import io.ashlar.backup.format.Manifest;
-import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
@@ -113,8 +112,7 @@ class BackupSafetyTest {
     @Test
     void aSupersededWorkerHarmsNothingHoweverLateItContinues() {
         backUp(3);
-        ObjectId old = policy.committed;
-        Manifest oldManifest = policy.series().publish(old);
+        Committed old = policy.series().history().publish(policy.committed);
         policy.begin(changed(8));
         AtomicBoolean isSuperseded = new AtomicBoolean();
         try {
@@ -127,7 +125,7 @@ class BackupSafetyTest {
         } catch (StorageException _) {
             // It may find that its previous backup is gone.
         }
-        Pruner.prune(policy.series(), old, oldManifest);
+        new Pruner(policy.series()).prune(old, Set.of());
 
         assertThat(policy.retained()).containsExactly(7L, 8L);
         policy.assertAllRestore();
@@ -163,7 +161,7 @@ class BackupSafetyTest {
     @Test
     void garbageIsDeletedADayAfterItsBackupIsRetired() {
         backUp(12);
-        Manifest newest = policy.series().publish(policy.committed);
+        Manifest newest = policy.series().history().publish(policy.committed).manifest();
 
         assertThat(policy.store.names("manifests")).hasSize(3);
         assertThat(policy.store.names("pending")).hasSize(1);
@@ -191,10 +189,11 @@ class BackupSafetyTest {
             PolicyModel copy = policy.copy();
             copy.store.flipBit(pack, copy.store.objects.get(pack).length / 2);
             Series series = copy.series();
-            Manifest newest = series.publish(copy.committed);
+            Manifest newest = series.history().publish(copy.committed).manifest();
             List<Boolean> results =
                     newest.packs().entrySet().stream()
-                            .map(each -> Verifier.verify(series, each.getKey(), each.getValue()))
+                            .map(each ->
+                                    new Verifier(series).verify(each.getKey(), each.getValue()))
                             .toList();
             assertThat(results).containsOnlyOnce(false);
             assertThat(Inventory.of(series, newest).damagedRuns()).containsExactly(1L);
@@ -233,13 +232,16 @@ class BackupSafetyTest {
     }
 
     @Test
-    void anUnreadableManifestStopsAllDeletions() {
-        backUp(4);
-        policy.store.flipBit(policy.store.names("manifests").get(1), 40);
-        Set<String> before = Set.copyOf(policy.store.objects.keySet());
-        backUp(1);
-
-        assertThat(policy.store.objects.keySet()).containsAll(before);
+    void anUnreadableManifestKeepsItsPacksAndStopsNoOtherDeletion() {
+        policy.retention = new Retention(4, 0, 0, 0);
+        backUp(6);
+        String name = policy.series().runName(5, "");
+        policy.store.flipBit(name, 40);
+        backUp(2);
+        assertThat(policy.store.objects).doesNotContainKey(policy.series().runName(2, ""));
+        assertThat(policy.damagedRuns).containsExactly(5L);
+        policy.store.flipBit(name, 40);
+        policy.assertAllRestore();
     }
 
     @Test

@@ -29,9 +29,10 @@ final class MemoryStore implements ObjectStore {
         return copy;
     }
 
+    /** Without claims and marks. */
     List<String> names(String directory) {
         return objects.keySet().stream()
-                .filter(name -> name.contains("/" + directory + "/"))
+                .filter(name -> name.contains("/" + directory + "/") && !name.contains("."))
                 .toList();
     }
 
@@ -53,12 +54,13 @@ final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String name, byte[] data, int length) {
+    public boolean put(String name, byte[] data, int length) {
         byte[] copy = Arrays.copyOf(data, length);
-        byte[] former = call(() -> objects.put(name, copy));
+        byte[] former = call(() -> objects.putIfAbsent(name, copy));
         if (former != null && name.contains("/packs/")) {
             throw new AssertionError(name + " was written twice");
         }
+        return former == null;
     }
 
     @Override

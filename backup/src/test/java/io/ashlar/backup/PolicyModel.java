@@ -42,6 +42,7 @@ final class PolicyModel {
         copy.snapshots.putAll(snapshots);
         copy.now = now;
         copy.committed = committed;
+        copy.retention = retention;
         copy.store.calls.set(0);
         return copy;
     }
@@ -60,7 +61,8 @@ final class PolicyModel {
     /** One attempt, up to the commit. */
     ObjectId write(LongConsumer onRead) {
         Series series = series();
-        Manifest previous = committed == null ? null : series.publish(committed);
+        Manifest previous =
+                committed == null ? null : series.history().publish(committed).manifest();
         var plan =
                 new BackupWriter.Plan(
                         "nightly",
@@ -100,7 +102,11 @@ final class PolicyModel {
 
     void prune(ObjectId manifest) {
         Series series = series();
-        damagedRuns = Pruner.prune(series, manifest, series.publish(manifest)).damagedRuns();
+        damagedRuns =
+                new Pruner(series)
+                        .prune(series.history().publish(manifest), Set.of())
+                        .checked(Set.of())
+                        .damagedRuns();
     }
 
     void backUp(List<SparseSnapshot> volumes) {
@@ -109,7 +115,7 @@ final class PolicyModel {
     }
 
     List<Long> retained() {
-        return series().backups().stream().map(Backup::run).toList();
+        return SeriesContents.of(series()).backups().stream().map(Backup::run).toList();
     }
 
     void assertRestores(long run) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -46,7 +47,7 @@ class RepositoryFormatTest {
         }
 
         Repository repository = Repository.open(store, PolicyModel.KEY);
-        Backup newest = repository.find("nightly");
+        Backup newest = repository.catalog().find("nightly", Duration.ofMinutes(1), false).backup();
         assertThat(newest.id()).isEqualTo("00000000-2");
         assertThat(second.blocks()).isNotEmpty();
         first.assertEquals(BackupImage.of(repository.series(newest.series()), 1, "db"));

@@ -2,6 +2,7 @@ package io.ashlar.backup.format;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.util.Native;
 import io.ashlar.backup.store.StorageException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -38,6 +39,18 @@ public record Content(byte[] encoded) {
                         length,
                         ZSTD_LEVEL);
         return new Content(Arrays.copyOf(out, HEADER_BYTES + (int) bytes));
+    }
+
+    /** Throws a {@link StorageException} unless zstd's native library is usable. */
+    public static void loadLibrary() {
+        try {
+            Native.load();
+        } catch (LinkageError e) {
+            throw StorageException.unavailable(
+                    "zstd's native library does not load: "
+                            + String.valueOf(e.getMessage()).lines().findFirst().orElse(""),
+                    "set TMPDIR to a writable directory that is not mounted noexec");
+        }
     }
 
     public static Content of(Kind kind, long index, byte[] data) {

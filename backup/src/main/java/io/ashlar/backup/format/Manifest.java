@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 
 /**
@@ -59,6 +60,27 @@ public record Manifest(
         public CatalogEntry retiredAt(long nowMillis) {
             return new CatalogEntry(run, millis, volumes, Math.max(1, nowMillis));
         }
+    }
+
+    /** The run that this backup follows; 0 for the first of a series. */
+    public long previousRun() {
+        return catalog.size() < 2 ? 0 : catalog.get(catalog.size() - 2).run();
+    }
+
+    public boolean isCheckpoint() {
+        return catalog.isEmpty();
+    }
+
+    /** How many slices the cluster could not read, for the volumes that have any. */
+    public SortedMap<String, Integer> unreadableSlices() {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        for (Volume volume : volumes) {
+            Integer count = liveBytes(List.of(volume)).get(ObjectId.UNREADABLE);
+            if (count != null) {
+                counts.put(volume.settings().name(), count);
+            }
+        }
+        return counts;
     }
 
     public Optional<Volume> volume(UUID identity) {

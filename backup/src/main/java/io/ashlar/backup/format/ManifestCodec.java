@@ -37,12 +37,17 @@ public final class ManifestCodec {
         if (object.length < ObjectId.BYTES) {
             throw StorageException.damaged(what, "it is truncated");
         }
-        ByteBuffer header = ByteBuffer.wrap(object);
-        ObjectId id = new ObjectId(header.getLong(), header.getLong());
+        ObjectId id = idOf(object);
         Content content =
                 new ObjectCipher(key, series, id).open(object, ObjectId.BYTES, ObjectId.BYTES);
         return Encoding.decode(
                 content.expand(Content.Kind.MANIFEST, run), what, in -> read(in, run));
+    }
+
+    /** The id of an object that {@link #open} accepts. */
+    public static ObjectId idOf(byte[] object) {
+        ByteBuffer header = ByteBuffer.wrap(object);
+        return new ObjectId(header.getLong(), header.getLong());
     }
 
     private static void write(DataOutputStream out, Manifest manifest) throws IOException {

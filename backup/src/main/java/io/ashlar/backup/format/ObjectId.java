@@ -16,6 +16,12 @@ import java.util.regex.Pattern;
  * @param serial counts up from a random value in each attempt of that run
  */
 public record ObjectId(long run, long serial) implements Comparable<ObjectId> {
+    /**
+     * A pack that never exists. A slice that the cluster could not read is located in it, so every
+     * release reports that slice as lost.
+     */
+    public static final ObjectId UNREADABLE = new ObjectId(0, 0);
+
     static final int BYTES = 16;
 
     private static final Pattern NAME = Pattern.compile("(\\d{10})-([0-9a-f]{16})");

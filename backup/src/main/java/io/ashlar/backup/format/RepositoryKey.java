@@ -51,6 +51,11 @@ public record RepositoryKey(Secret secret) {
         return HexFormat.of().formatHex(derive("fingerprint").getEncoded(), 0, 16);
     }
 
+    /** Identifies a policy's name without revealing it. */
+    public String tagOf(String policy) {
+        return HexFormat.of().formatHex(derive("policy " + policy).getEncoded(), 0, 16);
+    }
+
     SecretKey derive(String purpose) {
         try {
             byte[] info = ("ashlar backup 1 " + purpose).getBytes(StandardCharsets.US_ASCII);

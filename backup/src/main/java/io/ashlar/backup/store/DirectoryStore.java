@@ -1,32 +1,42 @@
 package io.ashlar.backup.store;
 
 import io.ashlar.common.Reason;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
-/** Objects as files, typically on a network file system. */
+/**
+ * Objects as files, typically on a network file system. The nodes' user ids may differ, so new
+ * files and directories get the root's group and permissions, whatever the umask.
+ */
 final class DirectoryStore implements ObjectStore {
     /** Follows the name of a file that is being written. */
     private static final String DRAFT = ".draft-";
 
     private static final int WRITE_BYTES = 256 << 10;
+    private static final int OWNER_BITS = 0700;
+    private static final int FILE_MODE_BITS = 0666;
+
+    /** With setgid, and without the sticky bit, which would keep other nodes from pruning. */
+    private static final int DIRECTORY_MODE_BITS = 02777;
 
     private final Path root;
     private final LongConsumer pace;
@@ -37,7 +47,7 @@ final class DirectoryStore implements ObjectStore {
     }
 
     @Override
-    public void put(String name, byte[] data, int length) {
+    public boolean put(String name, byte[] data, int length) {
         if (!name.equals(MARKER)) {
             requireMarker();
         }
@@ -49,6 +59,7 @@ final class DirectoryStore implements ObjectStore {
             try (FileChannel channel =
                     FileChannel.open(
                             draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                inheritAccess(draft, FILE_MODE_BITS);
                 for (int at = 0; at < length; ) {
                     int bytes = Math.min(WRITE_BYTES, length - at);
                     pace.accept(bytes);
@@ -56,8 +67,9 @@ final class DirectoryStore implements ObjectStore {
                 }
                 channel.force(true);
             }
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            boolean isNew = renameIfAbsent(draft, file);
             fsync(directory);
+            return isNew;
         } catch (IOException e) {
             try {
                 Files.deleteIfExists(draft);
@@ -65,6 +77,41 @@ final class DirectoryStore implements ObjectStore {
                 e.addSuppressed(cleanup); // pruning removes the file
             }
             throw failure("write", file, e);
+        }
+    }
+
+    /** Unlike rename(2), link(2) fails atomically if the name exists, also on NFS. */
+    private static boolean renameIfAbsent(Path draft, Path file) throws IOException {
+        try {
+            try {
+                Files.createLink(file, draft);
+            } catch (FileAlreadyExistsException e) {
+                throw e;
+            } catch (FileSystemException _) {
+                Files.move(draft, file); // The file system has no hard links.
+            }
+            return true;
+        } catch (FileAlreadyExistsException _) {
+            return false;
+        } finally {
+            Files.deleteIfExists(draft);
+        }
+    }
+
+    private void inheritAccess(Path path, int modeBits) throws IOException {
+        Map<String, Object> ofRoot = Files.readAttributes(root, "unix:mode,gid");
+        tryToSet(path, "unix:gid", Objects.requireNonNull(ofRoot.get("gid")));
+        tryToSet(
+                path,
+                "unix:mode",
+                ((int) Objects.requireNonNull(ofRoot.get("mode")) | OWNER_BITS) & modeBits);
+    }
+
+    private static void tryToSet(Path path, String attribute, Object value) {
+        try {
+            Files.setAttribute(path, attribute, value);
+        } catch (IOException _) {
+            // This user is not in the group, or the server decides the permissions itself.
         }
     }
 
@@ -77,6 +124,7 @@ final class DirectoryStore implements ObjectStore {
         createDirectories(parent);
         try {
             Files.createDirectory(directory);
+            inheritAccess(directory, DIRECTORY_MODE_BITS);
         } catch (FileAlreadyExistsException _) {
             // Another writer was first.
         }
@@ -100,21 +148,35 @@ final class DirectoryStore implements ObjectStore {
 
     @Override
     public byte[] get(String name, long offset, int length) {
-        try (RandomAccessFile file = new RandomAccessFile(root.resolve(name).toFile(), "r")) {
-            byte[] data = new byte[length];
-            file.seek(offset);
-            file.readFully(data);
-            return data;
-        } catch (EOFException _) {
-            throw StorageException.damaged(name, "it is truncated");
+        try (FileChannel file = FileChannel.open(root.resolve(name))) {
+            ByteBuffer data = ByteBuffer.allocate(length);
+            while (data.hasRemaining()) {
+                if (file.read(data, offset + data.position()) < 0) {
+                    throw StorageException.damaged(name, "it is truncated");
+                }
+            }
+            return data.array();
         } catch (IOException e) {
-            throw size(name).isEmpty() ? StorageException.missing(name) : readFailure(name, e);
+            throw readFailure(name, e);
         }
     }
 
     private StorageException readFailure(String name, IOException e) {
+        if (e instanceof AccessDeniedException || e instanceof ClosedChannelException) {
+            return failure("read", root.resolve(name), e); // Another node may succeed.
+        }
         if (!(e instanceof NoSuchFileException)) {
-            return failure("read", root.resolve(name), e);
+            if (name.equals(MARKER)) {
+                return failure("read", root.resolve(name), e);
+            }
+            get(MARKER); // Throws if the whole file system fails.
+            return new StorageException(
+                    StorageException.Kind.UNREADABLE,
+                    "cannot read "
+                            + root.resolve(name)
+                            + ": "
+                            + Reason.of(e)
+                            + "; check the repository's disks");
         }
         if (!name.equals(MARKER)) {
             requireMarker();
@@ -163,13 +225,22 @@ final class DirectoryStore implements ObjectStore {
         try {
             Files.deleteIfExists(root.resolve(name));
         } catch (IOException e) {
-            throw failure("delete", root.resolve(name), e);
+            StorageException failure = failure("delete", root.resolve(name), e);
+            throw e instanceof AccessDeniedException
+                    ? new StorageException(StorageException.Kind.UNDELETABLE, failure.getMessage())
+                    : failure;
         }
+    }
+
+    @Override
+    public void deleteDirectory(String directory) {
+        list(directory).forEach(child -> delete(directory + "/" + child.name()));
+        delete(directory);
     }
 
     /** A mount point without its file system must not look like a repository that lost its data. */
     private void requireMarker() {
-        if (!Files.exists(root.resolve(MARKER))) {
+        if (Files.notExists(root.resolve(MARKER))) {
             throw StorageException.unavailable(
                     root + " has no file " + MARKER, "mount the repository's file system there");
         }
@@ -178,7 +249,9 @@ final class DirectoryStore implements ObjectStore {
     private static StorageException failure(String verb, Path file, IOException e) {
         return StorageException.unavailable(
                 "cannot " + verb + " " + file + ": " + Reason.of(e),
-                "check that the directory exists, has free space, and belongs to the node's user");
+                e instanceof AccessDeniedException
+                        ? "give the user of every node access, such as by a common group and 'chmod -R g+rwX'"
+                        : "check that the directory exists and has free space, which 'ashlar backup prune' can make");
     }
 
     @Override

@@ -11,14 +11,27 @@ public interface ObjectStore extends AutoCloseable {
     /** The object that identifies a repository. */
     String MARKER = "ashlar-repository";
 
-    /** An object or, with a size of 0, a directory. The name is relative to the listed one. */
-    record Entry(String name, long bytes) {}
+    /**
+     * An object or, with a size of 0, a directory.
+     *
+     * @param name relative to the listed directory
+     * @param isArchived whether it is in a storage class that cannot be read directly
+     */
+    record Entry(String name, long bytes, boolean isArchived) {
+        public Entry(String name, long bytes) {
+            this(name, bytes, false);
+        }
+    }
 
-    /** Stores the first {@code length} bytes durably. The object appears whole or not at all. */
-    void put(String name, byte[] data, int length);
+    /**
+     * Stores the first {@code length} bytes durably. The object appears whole or not at all.
+     *
+     * @return false if the name exists, perhaps from a repetition of this call; it is not replaced
+     */
+    boolean put(String name, byte[] data, int length);
 
-    default void put(String name, byte[] data) {
-        put(name, data, data.length);
+    default boolean put(String name, byte[] data) {
+        return put(name, data, data.length);
     }
 
     byte[] get(String name);
@@ -34,6 +47,9 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Succeeds if the object does not exist. */
     void delete(String name);
+
+    /** Removes a directory that holds only empty directories, if the store has directories. */
+    default void deleteDirectory(String directory) {}
 
     @Override
     void close();

@@ -1,20 +1,23 @@
 package io.ashlar.backup.store;
 
-import java.io.ByteArrayInputStream;
+import io.ashlar.common.TrustedCas;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.LongConsumer;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -30,8 +33,8 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /**
- * Configures the S3 client. It uses only the repository's settings: no profile files, and no
- * instance metadata service.
+ * Configures the S3 client. Only a repository with the credential chain reads profile files, or
+ * asks an instance metadata service.
  */
 final class S3Clients {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -42,28 +45,18 @@ final class S3Clients {
 
     private S3Clients() {}
 
-    static S3Client create(StoreLocation location, LongConsumer pace) {
-        var http =
-                UrlConnectionHttpClient.builder()
-                        .connectionTimeout(CONNECT_TIMEOUT)
-                        .socketTimeout(READ_TIMEOUT);
-        if (!location.caCertificates().isEmpty()) {
-            TrustManager[] trust = trustManagers(location.caCertificates());
-            http.tlsTrustManagersProvider(() -> trust);
-        }
-        String secret = new String(location.secretAccessKey().reveal(), StandardCharsets.UTF_8);
+    static S3Client create(
+            StoreLocation location, LongConsumer pace, Map<String, String> environment) {
         var retries = AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS);
         // Many compatible servers reject the SDK's trailing checksums and chunked encoding.
         S3ClientBuilder builder =
                 S3Client.builder()
-                        .httpClient(new PacedClient(http.build(), pace))
+                        .httpClient(new PacedClient(http(location, environment), pace))
                         .region(
                                 location.region().isEmpty()
                                         ? Region.US_EAST_1
                                         : Region.of(location.region()))
-                        .credentialsProvider(
-                                StaticCredentialsProvider.create(
-                                        AwsBasicCredentials.create(location.accessKeyId(), secret)))
+                        .credentialsProvider(credentials(location))
                         .defaultsMode(DefaultsMode.LEGACY)
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
@@ -73,30 +66,60 @@ final class S3Clients {
                                         .defaultProfileFile(ProfileFile.aggregator().build())
                                         .retryStrategy(retries.build()));
         if (!location.endpoint().isEmpty()) {
-            builder.endpointOverride(URI.create(location.endpoint())).forcePathStyle(true);
+            builder.endpointOverride(URI.create(location.endpoint()))
+                    .forcePathStyle(!location.options().usesVirtualHost());
         }
         return builder.build();
     }
 
-    private static TrustManager[] trustManagers(String pem) {
+    private static AwsCredentialsProvider credentials(StoreLocation location) {
+        if (location.options().usesCredentialChain()) {
+            return DefaultCredentialsProvider.builder().build();
+        }
+        String id = location.accessKeyId();
+        String secret = new String(location.secretAccessKey().reveal(), StandardCharsets.UTF_8);
+        String token =
+                new String(location.options().sessionToken().reveal(), StandardCharsets.UTF_8);
+        return StaticCredentialsProvider.create(
+                token.isEmpty()
+                        ? AwsBasicCredentials.create(id, secret)
+                        : AwsSessionCredentials.create(id, secret, token));
+    }
+
+    private static SdkHttpClient http(StoreLocation location, Map<String, String> environment) {
+        SSLSocketFactory tls =
+                location.endpoint().startsWith("http:") && location.caCertificates().isEmpty()
+                        ? null
+                        : tls(location.caCertificates(), environment);
+        Proxies proxies = new Proxies(environment);
+        return UrlConnectionHttpClient.create(uri -> {
+            try {
+                HttpURLConnection connection = proxies.open(uri);
+                connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+                connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
+                if (tls != null && connection instanceof HttpsURLConnection https) {
+                    https.setSSLSocketFactory(tls);
+                }
+                return connection;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private static SSLSocketFactory tls(String pem, Map<String, String> environment) {
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            var in = new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8));
-            for (Certificate each :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("ca" + trusted.size(), each);
-            }
-            if (trusted.size() == 0) {
-                throw new GeneralSecurityException("no certificate");
-            }
-            var factory =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(trusted);
-            return factory.getTrustManagers();
-        } catch (GeneralSecurityException | IOException _) {
-            throw StorageException.invalid(
-                    "the CA certificates cannot be parsed", "give a file in PEM format");
+            return (pem.isEmpty()
+                            ? TrustedCas.ofSystem(environment)
+                            : TrustedCas.of(pem.getBytes(StandardCharsets.UTF_8)))
+                    .getSocketFactory();
+        } catch (GeneralSecurityException | IOException e) {
+            throw pem.isEmpty()
+                    ? StorageException.unavailable(
+                            "this machine's CA certificates cannot be read: " + e.getMessage(),
+                            "install the package ca-certificates, or correct SSL_CERT_FILE")
+                    : StorageException.invalid(
+                            "the CA certificates cannot be parsed", "give a file in PEM format");
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
@@ -25,10 +26,18 @@ final class S3Store implements ObjectStore {
 
     private static final int UPLOAD_SECONDS_MIN = 90;
 
+    private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
+    private static final Set<String> UNDELETABLE_CODES =
+            Set.of("AccessDenied", "MethodNotAllowed", "ObjectLocked");
+    private static final int CONFLICT_ATTEMPTS = 5;
+
     private final S3Client client;
     private final String bucket;
     private final String prefix;
     private final String url;
+
+    /** Cleared if the server answers that it has no conditional writes. */
+    private volatile boolean isConditional = true;
 
     S3Store(S3Client client, String bucket, String prefix, String url) {
         this.client = client;
@@ -38,7 +47,35 @@ final class S3Store implements ObjectStore {
     }
 
     @Override
-    public void put(String name, byte[] data, int length) {
+    public boolean put(String name, byte[] data, int length) {
+        String md5 = md5(data, length);
+        return call(
+                "write",
+                name,
+                () -> {
+                    for (int attempt = 1; ; attempt++) {
+                        boolean hasCondition = isConditional;
+                        if (!hasCondition && size(name).isPresent()) {
+                            return false;
+                        }
+                        try {
+                            upload(name, data, length, md5, hasCondition);
+                            return true;
+                        } catch (S3Exception e) {
+                            if (e.statusCode() == 412) {
+                                return false;
+                            } else if (hasCondition && code(e).equals("NotImplemented")) {
+                                isConditional = false;
+                            } else if (!code(e).equals("ConditionalRequestConflict")
+                                    || attempt == CONFLICT_ATTEMPTS) {
+                                throw e;
+                            }
+                        }
+                    }
+                });
+    }
+
+    private void upload(String name, byte[] data, int length, String md5, boolean hasCondition) {
         Duration timeout =
                 Duration.ofSeconds(UPLOAD_SECONDS_MIN + length / UPLOAD_BYTES_PER_SECOND_MIN);
         RequestBody body =
@@ -46,19 +83,14 @@ final class S3Store implements ObjectStore {
                         () -> new ByteArrayInputStream(data, 0, length),
                         length,
                         "application/octet-stream");
-        String md5 = md5(data, length);
-        call(
-                "write",
-                name,
-                () ->
-                        client.putObject(
-                                request ->
-                                        request.bucket(bucket)
-                                                .key(prefix + name)
-                                                .contentMD5(md5)
-                                                .overrideConfiguration(
-                                                        o -> o.apiCallAttemptTimeout(timeout)),
-                                body));
+        client.putObject(
+                request ->
+                        request.bucket(bucket)
+                                .key(prefix + name)
+                                .contentMD5(md5)
+                                .ifNoneMatch(hasCondition ? "*" : null)
+                                .overrideConfiguration(o -> o.apiCallAttemptTimeout(timeout)),
+                body);
     }
 
     private static String md5(byte[] data, int length) {
@@ -144,7 +176,11 @@ final class S3Store implements ObjectStore {
                                         entries.add(
                                                 new Entry(
                                                         object.key().substring(start.length()),
-                                                        object.size())));
+                                                        object.size(),
+                                                        ARCHIVE_CLASSES.contains(
+                                                                String.valueOf(
+                                                                        object
+                                                                                .storageClassAsString())))));
                         page.commonPrefixes()
                                 .forEach(child ->
                                         entries.add(
@@ -180,28 +216,43 @@ final class S3Store implements ObjectStore {
         try {
             return request.get();
         } catch (S3Exception e) {
-            AwsErrorDetails details = e.awsErrorDetails();
-            String code =
-                    details == null || details.errorCode() == null
-                            ? ""
-                            : details.errorCode().replaceAll("[^A-Za-z0-9.]", "");
+            String code = code(e);
+            String answer = (problem + "HTTP " + e.statusCode() + " " + code).strip();
             throw switch (code) {
                 case "NoSuchKey" -> StorageException.missing(name);
                 case "InvalidRange" -> StorageException.damaged(name, "it is truncated");
-                default ->
-                        StorageException.unavailable(
-                                (problem + "HTTP " + e.statusCode() + " " + code).strip(),
-                                remedy(e.statusCode(), code));
+                case "InvalidObjectState" ->
+                        new StorageException(
+                                StorageException.Kind.UNREADABLE,
+                                answer + "; move the objects out of the archive storage class");
+                case String _ when verb.equals("delete") && UNDELETABLE_CODES.contains(code) ->
+                        new StorageException(
+                                StorageException.Kind.UNDELETABLE,
+                                answer + "; use credentials that may delete objects");
+                default -> StorageException.unavailable(answer, remedy(e.statusCode(), code));
             };
         } catch (SdkException | UncheckedIOException e) {
+            if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
+                // The SDK's message may quote a credential process's output.
+                throw StorageException.unavailable(
+                        problem + "the credential chain has no credentials",
+                        "give this machine a role, a profile, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+            }
             Throwable cause = e;
             while (cause.getCause() != null) {
                 cause = cause.getCause();
             }
             throw StorageException.unavailable(
                     problem + cause.getClass().getSimpleName() + ", " + cause.getMessage(),
-                    "check the endpoint, the network and the CA certificate");
+                    "check the endpoint, the network, the proxy and the CA certificate");
         }
+    }
+
+    private static String code(S3Exception e) {
+        AwsErrorDetails details = e.awsErrorDetails();
+        return details == null || details.errorCode() == null
+                ? ""
+                : details.errorCode().replaceAll("[^A-Za-z0-9.]", "");
     }
 
     private static String remedy(int status, String code) {
@@ -210,11 +261,12 @@ final class S3Store implements ObjectStore {
             case "InvalidAccessKeyId", "SignatureDoesNotMatch" -> "correct the credentials";
             case "RequestTimeTooSkewed" -> "correct this machine's clock";
             case "PermanentRedirect", "AuthorizationHeaderMalformed" -> "give the bucket's region";
-            case "InvalidObjectState" -> "move the objects out of the archive storage class";
+            case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
+                    "give a new session token, or use the credential chain";
             default ->
                     status == 403
-                            ? "allow the access key to list the bucket, and to get, put and delete objects"
-                            : "check the server's free space and load";
+                            ? "allow the access key to list the bucket, and to get and put objects"
+                            : "check the server's load and free space, which 'ashlar backup prune' can make";
         };
     }
 

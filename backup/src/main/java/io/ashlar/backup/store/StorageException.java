@@ -8,6 +8,12 @@ public final class StorageException extends RuntimeException {
         MISSING,
         /** The object is truncated, or fails authentication. */
         DAMAGED,
+        /**
+         * The store works, and cannot read this object now: it is archived, or has an I/O error.
+         */
+        UNREADABLE,
+        /** The credentials may not delete the object. */
+        UNDELETABLE,
         /** The store is unreachable, full or refuses access. This says nothing about its data. */
         UNAVAILABLE,
         /** The location, the key or the request is wrong. */
@@ -48,9 +54,14 @@ public final class StorageException extends RuntimeException {
         return kind == Kind.MISSING || kind == Kind.DAMAGED;
     }
 
-    /** For callers that can work around lost data, and nothing else. */
-    public void rethrowUnlessDataLoss() {
-        if (!isDataLoss()) {
+    /** Whether it concerns one object, so that others may still be readable. */
+    public boolean isAboutObject() {
+        return isDataLoss() || kind == Kind.UNREADABLE;
+    }
+
+    /** For callers that can work around one bad object, and nothing else. */
+    public void rethrowUnlessAboutObject() {
+        if (!isAboutObject()) {
             throw this;
         }
     }

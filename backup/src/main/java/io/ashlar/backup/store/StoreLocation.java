@@ -3,7 +3,9 @@ package io.ashlar.backup.store;
 import io.ashlar.common.Secret;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -13,7 +15,7 @@ import java.util.regex.Pattern;
  *
  * @param url {@code s3://BUCKET/PREFIX}, or the absolute path of a directory
  * @param endpoint the server's URL; empty for AWS
- * @param caCertificates in PEM format; empty for the public CAs
+ * @param caCertificates in PEM format; empty for the CAs that this machine trusts
  */
 public record StoreLocation(
         String url,
@@ -21,7 +23,24 @@ public record StoreLocation(
         String region,
         String accessKeyId,
         Secret secretAccessKey,
-        String caCertificates) {
+        String caCertificates,
+        Options options) {
+    /**
+     * @param sessionToken of temporary credentials; empty for none
+     * @param usesCredentialChain whether the SDK finds the credentials, in place of an access key
+     * @param usesVirtualHost whether the bucket is a part of the endpoint's host name
+     */
+    public record Options(
+            Secret sessionToken, boolean usesCredentialChain, boolean usesVirtualHost) {
+        public static final Options NONE = new Options(Secret.of(""), false, false);
+
+        private boolean isGiven() {
+            return sessionToken.length() > 0 || usesCredentialChain || usesVirtualHost;
+        }
+    }
+
+    private static final int SESSION_TOKEN_MAX = 8192;
+
     private static final Pattern S3_URL =
             Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{1,254})((?:/[^/\\p{Cc}]+)*)/?");
 
@@ -37,7 +56,8 @@ public record StoreLocation(
                     "use up to " + URL_MAX + " printable characters");
         }
         if (url.startsWith("/")) {
-            if (!(endpoint + region + accessKeyId + caCertificates).isEmpty()) {
+            if (!(endpoint + region + accessKeyId + caCertificates).isEmpty()
+                    || options.isGiven()) {
                 throw StorageException.invalid(
                         url + " is a directory", "leave out the options for S3");
             }
@@ -46,15 +66,31 @@ public record StoreLocation(
                     "the repository is neither s3://BUCKET/PREFIX nor an absolute path",
                     "give the server's URL as the endpoint, and credentials separately");
         } else {
-            checkS3(endpoint, region, accessKeyId, secretAccessKey);
+            checkCredentials(accessKeyId, secretAccessKey, options);
+            checkServer(endpoint, region, options);
         }
     }
 
-    private static void checkS3(String endpoint, String region, String keyId, Secret secret) {
-        if (!keyId.matches("[!-~]{1,256}") || secret.length() == 0) {
+    private static void checkCredentials(String keyId, Secret secret, Options options) {
+        if (options.usesCredentialChain) {
+            if (!keyId.isEmpty() || secret.length() > 0 || options.sessionToken.length() > 0) {
+                throw StorageException.invalid(
+                        "the credential chain replaces the access key", "give only one of them");
+            }
+        } else if (!keyId.matches("[!-~]{1,256}") || secret.length() == 0) {
             throw StorageException.invalid(
-                    "S3 needs an access key id and a secret access key", "give both");
+                    "S3 needs an access key id and a secret access key",
+                    "give both, or use the credential chain");
         }
+        String token = new String(options.sessionToken.reveal(), StandardCharsets.UTF_8);
+        if (token.length() > SESSION_TOKEN_MAX || !token.matches("[!-~]*")) {
+            throw StorageException.invalid(
+                    "the session token is invalid",
+                    "give up to " + SESSION_TOKEN_MAX + " printable characters");
+        }
+    }
+
+    private static void checkServer(String endpoint, String region, Options options) {
         if (!region.matches("[A-Za-z0-9_-]{0,64}")) {
             throw StorageException.invalid("the region is invalid", "give one such as eu-west-1");
         }
@@ -62,6 +98,11 @@ public record StoreLocation(
             throw StorageException.invalid(
                     "the endpoint is not a server's URL",
                     "write https://HOST or https://HOST:PORT, without bucket or credentials");
+        }
+        if (options.usesVirtualHost && endpoint.matches("https?://(\\[.*|[\\d.:]+/?)")) {
+            throw StorageException.invalid(
+                    "a virtual host needs the server's name",
+                    "give an endpoint that is not an IP address");
         }
     }
 
@@ -77,7 +118,7 @@ public record StoreLocation(
     }
 
     public static StoreLocation directory(Path path) {
-        return new StoreLocation(path.toString(), "", "", "", Secret.of(""), "");
+        return new StoreLocation(path.toString(), "", "", "", Secret.of(""), "", Options.NONE);
     }
 
     public ObjectStore open() {
@@ -88,11 +129,18 @@ public record StoreLocation(
      * @param pace called with the size of each piece of an upload before it is sent; may block
      */
     public ObjectStore open(LongConsumer pace) {
+        return open(pace, System.getenv());
+    }
+
+    /**
+     * @param environment the variables that name proxies and CA certificates
+     */
+    ObjectStore open(LongConsumer pace, Map<String, String> environment) {
         Matcher s3 = S3_URL.matcher(url);
         if (!s3.matches()) {
             return new DirectoryStore(Path.of(url).normalize(), pace);
         }
         String prefix = s3.group(2).isEmpty() ? "" : s3.group(2).substring(1) + "/";
-        return new S3Store(S3Clients.create(this, pace), s3.group(1), prefix, url);
+        return new S3Store(S3Clients.create(this, pace, environment), s3.group(1), prefix, url);
     }
 }

@@ -68,7 +68,14 @@ class S3ErrorsTest {
         server.start();
         String endpoint = "http://127.0.0.1:" + server.getAddress().getPort();
         store =
-                new StoreLocation("s3://bucket/rack", endpoint, "", "id", Secret.of(SECRET), "")
+                new StoreLocation(
+                                "s3://bucket/rack",
+                                endpoint,
+                                "",
+                                "id",
+                                Secret.of(SECRET),
+                                "",
+                                StoreLocation.Options.NONE)
                         .open();
     }
 
@@ -123,7 +130,7 @@ class S3ErrorsTest {
         "404, NoSuchBucket, UNAVAILABLE, create the bucket",
         "403, AccessDenied, UNAVAILABLE, allow the access key",
         "403, SignatureDoesNotMatch, UNAVAILABLE, correct the credentials",
-        "403, InvalidObjectState, UNAVAILABLE, archive",
+        "403, InvalidObjectState, UNREADABLE, archive",
         "507, XMinioStorageFull, UNAVAILABLE, free space"
     })
     void onlyAnAnswerAboutTheObjectCountsAsDataLoss(

@@ -1,8 +1,12 @@
 package io.ashlar.cli.backup;
 
 import io.ashlar.api.BackupSchemas;
+import io.ashlar.cli.client.ApiClient;
 import io.ashlar.cli.client.Views;
+import io.ashlar.cli.common.CliException;
+import io.ashlar.cli.common.Confirmation;
 import io.ashlar.cli.common.Connection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -103,12 +107,107 @@ public final class BackupCommand {
             @Mixin Connection connection,
             @Parameters(paramLabel = "REPOSITORY", description = "The repository.")
                     String repository) {
-        JsonNode json = connection.client().get(RepositoryCommand.path(repository) + "/backups");
+        JsonNode json = backups(connection, RepositoryCommand.path(repository));
         connection.print(
                 json,
                 () ->
                         BackupText.backups(
                                 List.of(Views.of(json, BackupSchemas.VolumeBackup[].class))));
+    }
+
+    /** Oldest first. Warns of series that are unreadable. */
+    private static JsonNode backups(Connection connection, String path) {
+        JsonNode all;
+        try {
+            all = connection.client().get(path + "/series");
+        } catch (CliException e) {
+            if (String.valueOf(e.getMessage()).contains(path + "/series")) {
+                return connection.client().get(path + "/backups"); // a node of release 0.4
+            }
+            throw e;
+        }
+        BackupText.warnings(
+                        all.valueStream()
+                                .map(series -> Views.of(series, BackupSchemas.BackupSeries.class))
+                                .toList())
+                .forEach(connection::warn);
+        return JsonNodeFactory.instance
+                .arrayNode()
+                .addAll(
+                        all.valueStream()
+                                .flatMap(series -> series.path("backups").valueStream())
+                                .sorted(
+                                        Comparator.comparing(
+                                                backup -> backup.path("time").asString()))
+                                .toList());
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a backup or a whole series, and free its space.",
+                "The newest backup of a series can be deleted only with the series, and that only after its policy."
+            })
+    void delete(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(index = "0", paramLabel = "REPOSITORY", description = "The repository.")
+                    String repository,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "ID",
+                            description =
+                                    "The backup's id; with --series, the part before its dash.")
+                    String id,
+            @Option(names = "--series", description = "Delete all backups of the series.")
+                    boolean isSeries,
+            @Option(
+                            names = "--force",
+                            description = "Even if a restore from it began within the last week.")
+                    boolean isForced) {
+        String path =
+                RepositoryCommand.path(repository)
+                        + (isSeries ? "/series/" : "/backups/")
+                        + ApiClient.segment(id)
+                        + (isForced ? "?force=true" : "");
+        new CleanupRequest(connection, "DELETE", path)
+                .send(
+                        confirmation,
+                        ids ->
+                                new Confirmation.Action(
+                                        isSeries
+                                                ? "delete series "
+                                                        + id
+                                                        + " with its "
+                                                        + ids.size()
+                                                        + " backups"
+                                                : "delete backup " + id,
+                                        true));
+    }
+
+    @Command(
+            name = "prune",
+            description = {
+                "Free space now, also if the repository is full.",
+                "Applies the policies' retention without its day of grace, and deletes what no backup needs."
+            })
+    void prune(
+            @Mixin Connection connection,
+            @Mixin Confirmation confirmation,
+            @Parameters(paramLabel = "REPOSITORY", description = "The repository.")
+                    String repository) {
+        new CleanupRequest(connection, "POST", RepositoryCommand.path(repository) + "/prune")
+                .send(
+                        confirmation,
+                        ids ->
+                                new Confirmation.Action(
+                                        "prune repository "
+                                                + repository
+                                                + (ids.isEmpty()
+                                                        ? ""
+                                                        : ", and delete the backups "
+                                                                + String.join(", ", ids)),
+                                        !ids.isEmpty()));
     }
 
     @Command(

@@ -1,16 +1,20 @@
 package io.ashlar.cli.backup;
 
 import io.ashlar.api.BackupSchemas;
+import io.ashlar.backup.Backup;
 import io.ashlar.cli.common.TimeSpan;
 import io.ashlar.cli.text.Table;
 import io.ashlar.common.ByteSize;
 import io.ashlar.common.PrintableText;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Repositories, policies and backups as text. */
@@ -30,7 +34,12 @@ final class BackupText {
         checks.forEach(check ->
                 table.row(
                         check.node(),
-                        PrintableText.escape(Objects.requireNonNullElse(check.problem(), "ok"))));
+                        PrintableText.escape(
+                                Objects.requireNonNullElse(
+                                        check.problem(),
+                                        Boolean.FALSE.equals(check.mayDelete())
+                                                ? "ok, but it may not delete, so nothing is pruned"
+                                                : "ok"))));
         return table.render();
     }
 
@@ -54,6 +63,29 @@ final class BackupText {
         return backups.isEmpty() ? "the repository has no backup\n" : table.render();
     }
 
+    /** What a list of these series' backups does not show. */
+    static List<String> warnings(List<BackupSchemas.BackupSeries> all) {
+        List<String> warnings = new ArrayList<>();
+        for (BackupSchemas.BackupSeries series : all) {
+            String name = "series " + Backup.id(UUID.fromString(series.id()));
+            if (series.problem() != null) {
+                warnings.add(name + ": " + PrintableText.escape(series.problem()));
+            } else if (series.backups().isEmpty() && !series.isActive()) {
+                warnings.add(name + " has no complete backup");
+            }
+        }
+        return warnings;
+    }
+
+    /** Those that a policy names, and those that it selects. */
+    static List<String> volumes(BackupSchemas.BackupPolicy policy) {
+        return Stream.concat(
+                        policy.volumes().stream(),
+                        Objects.requireNonNullElse(policy.selectedVolumes(), List.<String>of())
+                                .stream())
+                .toList();
+    }
+
     static String policies(List<BackupSchemas.BackupPolicy> policies) {
         Table table =
                 new Table("POLICY", "REPOSITORY", "VOLUMES", "LAST", "NEXT", "STORED", "STATE");
@@ -61,7 +93,7 @@ final class BackupText {
             table.row(
                     policy.name(),
                     policy.repository(),
-                    policy.volumes().size(),
+                    volumes(policy).size(),
                     policy.last() == null ? "-" : policy.last().time(),
                     orDash(policy.next()),
                     ByteSize.format(policy.repositoryBytes()),
@@ -86,7 +118,16 @@ final class BackupText {
     static String policy(BackupSchemas.BackupPolicy policy) {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("policy", policy.name());
-        lines.put("volumes", String.join(", ", policy.volumes()));
+        lines.put("volumes", String.join(", ", volumes(policy)));
+        if (policy.labels() != null) {
+            lines.put("labels", String.join(", ", policy.labels()));
+        }
+        if (policy.project() != null) {
+            lines.put("project", policy.project());
+        }
+        if (policy.lostVolumes() != null) {
+            lines.put("has lost", String.join(", ", policy.lostVolumes()));
+        }
         lines.put(
                 "repository",
                 policy.repository()
@@ -125,6 +166,12 @@ final class BackupText {
         lines.put("state", state(policy));
         if (!policy.damaged().isEmpty()) {
             lines.put("damaged", String.join(", ", policy.damaged()));
+        }
+        if (policy.unreadable() != null) {
+            lines.put("unreadable", policy.unreadable());
+        }
+        if (Boolean.TRUE.equals(policy.isDeletionDenied())) {
+            lines.put("pruning", "none, since the credentials may not delete");
         }
         StringBuilder text = new StringBuilder();
         lines.forEach((label, value) ->
@@ -165,7 +212,12 @@ final class BackupText {
         if (policy.isRequested() || policy.isVerifying()) {
             return "waiting to start";
         }
-        return policy.damaged().isEmpty() ? "idle" : policy.damaged().size() + " damaged backups";
+        if (!policy.damaged().isEmpty()) {
+            return policy.damaged().size() + " damaged backups";
+        }
+        return policy.lostVolumes() == null
+                ? "idle"
+                : "has lost " + policy.lostVolumes().size() + " volumes";
     }
 
     private static String orDash(@Nullable String text) {

@@ -3,10 +3,13 @@ package io.ashlar.cli.backup;
 import io.ashlar.api.BackupSchemas;
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.BackupImage;
+import io.ashlar.backup.Catalog;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Image;
 import io.ashlar.backup.Repository;
+import io.ashlar.backup.SalvagingImage;
 import io.ashlar.backup.Series;
+import io.ashlar.backup.SeriesContents;
 import io.ashlar.backup.format.IndexPage;
 import io.ashlar.backup.format.RepositoryKey;
 import io.ashlar.backup.store.StorageException;
@@ -15,6 +18,9 @@ import io.ashlar.cli.common.CliException;
 import io.ashlar.cli.common.OutputFiles;
 import io.ashlar.cli.common.PrivateFile;
 import io.ashlar.cli.text.Progress;
+import io.ashlar.cli.text.Table;
+import io.ashlar.common.ByteSize;
+import io.ashlar.common.NativeLibraries;
 import io.ashlar.common.PrintableText;
 import io.ashlar.common.Reason;
 import java.io.IOException;
@@ -23,10 +29,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -48,6 +56,7 @@ import picocli.CommandLine.Spec;
 final class ExtractCommand implements Runnable {
     private static final int PIECE_BYTES = 4 << 20;
     private static final int READS_MAX = 6;
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final byte[] ZEROS = new byte[IndexPage.SLICE_BYTES];
 
     private record Piece(long offset, Future<byte[]> data) {}
@@ -80,6 +89,12 @@ final class ExtractCommand implements Runnable {
             description = "The volume, if the backup has several.")
     private @Nullable String volume;
 
+    @Option(
+            names = "--skip-damaged",
+            description =
+                    "Write zeros in place of what is damaged, list those ranges, and exit with code 1 if there are any.")
+    private boolean skipsDamage;
+
     @Override
     public void run() {
         if (name != null && file == null) {
@@ -89,39 +104,91 @@ final class ExtractCommand implements Runnable {
         StoreLocation location =
                 options.location(
                         url.contains("://") ? url : Path.of(url).toAbsolutePath().toString());
+        NativeLibraries.prepare(List.of());
         try (Repository repository = Repository.open(location.open(), key)) {
-            String result =
-                    name == null || file == null
-                            ? list(repository)
-                            : extract(repository, repository.find(name), file);
-            spec.commandLine().getOut().print(result);
-            spec.commandLine().getOut().flush();
+            if (name == null || file == null) {
+                list(repository);
+            } else {
+                Catalog.Found found = repository.catalog().find(name, PATIENCE, false);
+                found.warning().ifPresent(this::warn);
+                extract(repository, found.backup(), file);
+            }
         } catch (StorageException e) {
             throw CliException.failed(PrintableText.escape(e.getMessage()));
         }
     }
 
-    private static String list(Repository repository) {
-        return BackupText.backups(
-                repository.backups().stream()
-                        .map(backup ->
-                                new BackupSchemas.VolumeBackup(
-                                        backup.id(),
-                                        backup.policy(),
-                                        Instant.ofEpochSecond(backup.millis() / 1000).toString(),
-                                        backup.volumes(),
-                                        null))
-                        .toList());
+    private void print(String text) {
+        spec.commandLine().getOut().print(text);
+        spec.commandLine().getOut().flush();
     }
 
-    private String extract(Repository repository, Backup backup, Path target) {
+    private void warn(String text) {
+        spec.commandLine().getErr().println("ashlar: warning: " + PrintableText.escape(text));
+        spec.commandLine().getErr().flush();
+    }
+
+    private void list(Repository repository) {
+        List<SeriesContents> all = repository.catalog().all(PATIENCE);
+        for (SeriesContents series : all) {
+            StorageException problem = series.problem();
+            if (problem != null) {
+                warn("series " + Backup.id(series.id()) + ": " + problem.getMessage());
+            }
+        }
+        print(
+                BackupText.backups(
+                        Catalog.backups(all).stream()
+                                .map(backup ->
+                                        new BackupSchemas.VolumeBackup(
+                                                backup.id(),
+                                                backup.policy(),
+                                                Instant.ofEpochSecond(backup.millis() / 1000)
+                                                        .toString(),
+                                                backup.volumes(),
+                                                backup.isDamaged()))
+                                .toList()));
+    }
+
+    private void extract(Repository repository, Backup backup, Path target) {
         OutputFiles.checkDirectoryOf(target);
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw CliException.failed(target + " exists; name a new file");
         }
         Series series = repository.series(backup.series());
-        Image image = BackupImage.of(series, backup.run(), backup.volume(volume));
+        BackupImage image = BackupImage.of(series, backup.run(), backup.volume(volume));
         series.pins().tryToAdd(backup.run(), System.currentTimeMillis());
+        SalvagingImage salvaged = new SalvagingImage(image);
+        try {
+            print(
+                    "backup "
+                            + backup.id()
+                            + " is in "
+                            + target
+                            + ": "
+                            + save(skipsDamage ? salvaged : image, target)
+                            + "\n");
+        } catch (StorageException e) {
+            e.rethrowUnlessAboutObject();
+            throw CliException.failed(
+                    PrintableText.escape(e.getMessage()) + ", or add --skip-damaged");
+        }
+        List<SalvagingImage.Range> damage = salvaged.damage();
+        if (!damage.isEmpty()) {
+            Table table = new Table("DAMAGED OFFSET", "BYTES");
+            damage.forEach(range -> table.row(range.offset(), range.length()));
+            print(table.render());
+            throw CliException.failed(
+                    target
+                            + " has zeros in place of "
+                            + ByteSize.format(
+                                    damage.stream().mapToLong(SalvagingImage.Range::length).sum())
+                            + " that are damaged; check its file system, or use another backup");
+        }
+    }
+
+    /** Returns a summary of the transfer. */
+    private String save(Image image, Path target) {
         Path part = target.resolveSibling(target.getFileName() + ".part");
         var progress = new Progress(spec.commandLine().getErr(), 0, image.bytes());
         ExecutorService readers =
@@ -131,7 +198,7 @@ final class ExtractCommand implements Runnable {
                 copy(image, channel, readers, progress);
             }
             PrivateFile.name(part, target);
-            return "backup " + backup.id() + " is in " + target + ": " + progress.end() + "\n";
+            return progress.end();
         } catch (IOException e) {
             throw CliException.failed(
                     "cannot write "

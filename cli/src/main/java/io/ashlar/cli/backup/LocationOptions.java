@@ -62,20 +62,43 @@ final class LocationOptions {
     @Option(
             names = "--ca-file",
             paramLabel = "FILE",
-            description = "The CA of the S3 server, in PEM format; default: the public CAs.")
+            description =
+                    "The CA of the S3 server, in PEM format; default: the CAs that the machine trusts.")
     private @Nullable Path caFile;
+
+    @Option(
+            names = "--session-token-file",
+            paramLabel = "FILE",
+            description =
+                    "Holds the session token of temporary credentials. Default: $AWS_SESSION_TOKEN, if the access key is from the environment too.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--credential-chain",
+            description =
+                    "Use no access key: each machine finds credentials as the AWS SDK does, in its environment, its profile or its instance role.")
+    private boolean usesCredentialChain;
+
+    @Option(
+            names = "--virtual-host",
+            description = "Address the bucket as BUCKET.HOST of the endpoint, not as HOST/BUCKET.")
+    private boolean usesVirtualHost;
 
     Path keyFile() {
         return keyFile;
     }
 
     StoreLocation location(String url) {
-        boolean isS3 = url.startsWith("s3:");
-        String id = accessKeyId != null ? accessKeyId : variable(isS3, "AWS_ACCESS_KEY_ID");
+        boolean hasKey = url.startsWith("s3:") && !usesCredentialChain;
+        String id = accessKeyId != null ? accessKeyId : variable(hasKey, "AWS_ACCESS_KEY_ID");
         String secret =
                 secretFile != null
                         ? SecretFile.text(secretFile)
-                        : variable(isS3, "AWS_SECRET_ACCESS_KEY");
+                        : variable(hasKey, "AWS_SECRET_ACCESS_KEY");
+        String token =
+                tokenFile != null
+                        ? read(tokenFile).strip()
+                        : variable(hasKey && accessKeyId == null, "AWS_SESSION_TOKEN");
         try {
             return new StoreLocation(
                     url,
@@ -83,7 +106,9 @@ final class LocationOptions {
                     region,
                     id,
                     Secret.of(secret),
-                    caFile == null ? "" : read(caFile));
+                    caFile == null ? "" : read(caFile),
+                    new StoreLocation.Options(
+                            Secret.of(token), usesCredentialChain, usesVirtualHost));
         } catch (StorageException e) {
             throw CliException.usage(e.getMessage());
         }

@@ -85,12 +85,36 @@ final class PolicyCommand {
                         "How often all backups are downloaded and verified; 0 for never. Default: 30d.")
         @Nullable String verifyEvery;
 
+        @Option(
+                names = "--label",
+                paramLabel = "KEY[=VALUE]",
+                split = ",",
+                description =
+                        "Also back up every volume that has all of these labels, now or later; '' for none.")
+        @Nullable List<String> labels;
+
+        @Option(
+                names = "--project",
+                paramLabel = "NAME",
+                description =
+                        "Also back up every volume of this project, or with --label those that match both; '' for none.")
+        @Nullable String project;
+
+        @Option(
+                names = "--forget-lost",
+                description = "Stop reporting the backups that the repository has lost.")
+        boolean forgetLost;
+
+        private static @Nullable List<String> withoutEmpty(@Nullable List<String> words) {
+            return words == null ? null : words.stream().filter(word -> !word.isEmpty()).toList();
+        }
+
         BackupSchemas.SetBackupPolicy request(
                 Connection connection, @Nullable List<String> volumes) {
             String offset = at;
             return new BackupSchemas.SetBackupPolicy(
                     repository,
-                    volumes,
+                    withoutEmpty(volumes),
                     every == null ? null : ClusterCommand.seconds(connection, every),
                     offset == null
                             ? null
@@ -101,7 +125,10 @@ final class PolicyCommand {
                     weekly,
                     monthly,
                     ClusterCommand.bytes(connection, rate),
-                    verifyEvery == null ? null : ClusterCommand.seconds(connection, verifyEvery));
+                    verifyEvery == null ? null : ClusterCommand.seconds(connection, verifyEvery),
+                    withoutEmpty(labels),
+                    project,
+                    forgetLost ? true : null);
         }
     }
 
@@ -123,7 +150,7 @@ final class PolicyCommand {
                             split = ",",
                             arity = "0..1",
                             description =
-                                    "The volumes, separated by commas; all are captured at the same point in time.")
+                                    "The volumes, separated by commas; all are captured at the same point in time. '' for only those that are selected.")
                     @Nullable List<String> volumes) {
         BackupSchemas.SetBackupPolicy wanted = settings.request(connection, volumes);
         Optional<Confirmation.Action> loss =
@@ -161,8 +188,8 @@ final class PolicyCommand {
                                         .client()
                                         .change("PUT", path(name) + "?dryRun=true", wanted),
                                 BackupSchemas.BackupPolicy.class);
-                List<String> removed = new ArrayList<>(before.volumes());
-                removed.removeAll(after.volumes());
+                List<String> removed = new ArrayList<>(BackupText.volumes(before));
+                removed.removeAll(BackupText.volumes(after));
                 boolean keepsFewer =
                         after.keepLast() < before.keepLast()
                                 || after.keepDaily() < before.keepDaily()

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
@@ -35,6 +36,11 @@ final class RepositoryCommand {
     void add(
             @Mixin Connection connection,
             @Mixin LocationOptions options,
+            @Option(
+                            names = "--create",
+                            description =
+                                    "If the cluster knows the name, and the URL has no repository, create an empty one.")
+                    boolean create,
             @Parameters(index = "0", paramLabel = "NAME", description = "Its name in this cluster.")
                     String name,
             @Parameters(
@@ -45,6 +51,8 @@ final class RepositoryCommand {
                     String url) {
         StoreLocation location = options.location(url);
         boolean isKeyNew = options.generateKeyIfMissing();
+        String token =
+                new String(location.options().sessionToken().reveal(), StandardCharsets.UTF_8);
         var request =
                 new BackupSchemas.SetBackupRepository(
                         url,
@@ -53,7 +61,11 @@ final class RepositoryCommand {
                         location.accessKeyId(),
                         new String(location.secretAccessKey().reveal(), StandardCharsets.UTF_8),
                         options.key().reveal(),
-                        location.caCertificates());
+                        location.caCertificates(),
+                        token.isEmpty() ? null : token,
+                        location.options().usesCredentialChain() ? true : null,
+                        location.options().usesVirtualHost() ? true : null,
+                        create ? true : null);
         if (isKeyNew) {
             connection.warn(
                     options.keyFile()
@@ -73,7 +85,13 @@ final class RepositoryCommand {
                                             + PrintableText.escape(check.problem()));
                         }
                     }
-                    return "repository " + name + " is ready\n";
+                    return "repository "
+                            + name
+                            + " is ready"
+                            + (json.path("isCreated").asBoolean(false)
+                                    ? "; it is new and empty"
+                                    : "")
+                            + "\n";
                 });
     }
 

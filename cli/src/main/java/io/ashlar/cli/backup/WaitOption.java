@@ -10,6 +10,7 @@ import io.ashlar.cli.text.PolledProgress;
 import io.ashlar.common.PrintableText;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -36,9 +37,21 @@ final class WaitOption {
     static void forBackup(Connection connection, String name) {
         JsonNode json =
                 await(connection, name, policy -> policy.isRequested() || isBackingUp(policy));
-        connection.print(
-                json,
-                () -> BackupText.last(Views.of(json, BackupSchemas.BackupPolicy.class)) + "\n");
+        var policy = Views.of(json, BackupSchemas.BackupPolicy.class);
+        connection.print(json, () -> BackupText.last(policy) + "\n");
+        if (policy.lostVolumes() != null) {
+            connection.warn(
+                    "the policy does not back up " + String.join(", ", policy.lostVolumes()));
+        }
+        BackupSchemas.LastBackup last = policy.last();
+        if (last != null && policy.damaged().contains(last.id())) {
+            throw CliException.failed(
+                    "backup "
+                            + last.id()
+                            + " lacks "
+                            + Objects.requireNonNullElse(policy.unreadable(), "some data")
+                            + "; 'ashlar health' has the remedy");
+        }
     }
 
     private static boolean isBackingUp(BackupSchemas.BackupPolicy policy) {
@@ -53,9 +66,9 @@ final class WaitOption {
                 () -> damaged.isEmpty() ? "all backups of policy " + name + " are intact\n" : "");
         if (!damaged.isEmpty()) {
             throw CliException.failed(
-                    "these backups are damaged: "
+                    "these backups are damaged or missing: "
                             + String.join(", ", damaged)
-                            + "; check the repository's disks");
+                            + "; 'ashlar health' has the remedy");
         }
     }
 
@@ -86,6 +99,9 @@ final class WaitOption {
 
     /** Prints new volumes, after they are filled if that is wanted. */
     void forFills(Connection connection, JsonNode json, Supplier<List<BackupSchemas.Fill>> fills) {
+        json.findValuesAsString("warning").stream()
+                .distinct()
+                .forEach(warning -> connection.warn(PrintableText.escape(warning)));
         if (isWanted) {
             await(connection, fills.get());
         }

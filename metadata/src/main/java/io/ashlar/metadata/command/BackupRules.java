@@ -7,6 +7,7 @@ import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupSelection;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ExternalBase;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Commands about backup repositories and policies. */
 final class BackupRules {
@@ -35,6 +37,11 @@ final class BackupRules {
             return step.rejected(
                     Reason.INVALID,
                     "the CA certificates are too long; give only those of the server's CA");
+        }
+        if (isVersion3(step) && !repository.isWithinLimits()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "the address or the credentials are too long; check what you have given");
         }
         Optional<BackupRepository> former = Optional.ofNullable(book.repositories().get(name));
         if (!former.map(BackupRepository::secrets).equals(command.expected())) {
@@ -94,7 +101,10 @@ final class BackupRules {
         String name = command.name();
         BackupBook book = step.state().backups();
         String problem = Names.isName(name) ? command.settings().problem() : Names.NAME_RULE;
-        if (command.volumes().isEmpty()
+        BackupSelection selection = command.settings().selection();
+        if ((command.volumes().isEmpty()
+                        && !selection.hasCriteria()
+                        && selection.deletedNames().isEmpty())
                 || command.volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
             problem =
                     command.volumes().size()
@@ -115,6 +125,12 @@ final class BackupRules {
             }
         }
         BackupPolicy former = book.policies().get(name);
+        String project = selection.project();
+        if (!project.isEmpty()
+                && !step.state().projects().all().containsKey(project)
+                && (former == null || !former.settings().selection().project().equals(project))) {
+            return ProjectRules.notFound(step, project);
+        }
         if (former == null && book.policies().size() >= Limits.BACKUP_POLICIES_MAX) {
             return step.rejected(
                     Reason.INVALID,
@@ -153,6 +169,11 @@ final class BackupRules {
             return step.rejected(
                     Reason.STALE, "policy " + policy.name() + " was changed meanwhile; try again");
         }
+        if (isVersion3(step) && !command.status().isWithinLimits()) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "the status is too large; this is a bug of whoever proposed it");
+        }
         return step.applied(with(step.state(), policy.with(command.status(), step.index())));
     }
 
@@ -165,6 +186,12 @@ final class BackupRules {
         if (status.running().isEmpty()) {
             return step.rejected(
                     Reason.INVALID, "a backup without a run; this is a bug of whoever proposed it");
+        }
+        if (isVersion3(step)
+                && command.snapshots().volumes().size() > Limits.VOLUMES_PER_BACKUP_MAX) {
+            return step.rejected(
+                    Reason.INVALID,
+                    "a backup of too many volumes; this is a bug of whoever proposed it");
         }
         var labels = new TreeMap<>(Map.of(BackupPolicy.SNAPSHOT_LABEL, command.change().policy()));
         Result taken =
@@ -196,6 +223,26 @@ final class BackupRules {
                         policy.with(
                                 status.with(next -> next.running = Optional.of(frozen)),
                                 step.index())));
+    }
+
+    /** Refuses a base that names its source with a text of any length. */
+    static @Nullable Result refusal(Step step, ExternalBase base) {
+        String name =
+                switch (base) {
+                    case ExternalBase.OfBackup backup -> backup.volume();
+                    case ExternalBase.OfNbd nbd -> nbd.url();
+                };
+        return isVersion3(step) && name.length() > Limits.BACKUP_ADDRESS_MAX
+                ? step.rejected(
+                        Reason.INVALID,
+                        "the name of the source is too long; use up to "
+                                + Limits.BACKUP_ADDRESS_MAX
+                                + " characters")
+                : null;
+    }
+
+    private static boolean isVersion3(Step step) {
+        return step.state().versions().active() >= 3;
     }
 
     private static ControlState with(ControlState state, BackupPolicy policy) {

@@ -897,7 +897,12 @@ public sealed interface Command {
      * @param expected its present secrets; empty if it must be new
      */
     record SetBackupRepository(BackupRepository repository, Optional<Sealed> expected)
-            implements Version2 {}
+            implements Version2 {
+        @Override
+        public int formatVersion() {
+            return repository.formatVersion();
+        }
+    }
 
     /** Removes a repository that is not in use. Its backups stay. */
     record DeleteBackupRepository(String name) implements Version2 {}
@@ -913,19 +918,34 @@ public sealed interface Command {
             BackupPolicy.Settings settings,
             UUID series,
             long millis)
-            implements Version2 {}
+            implements Version2 {
+        @Override
+        public int formatVersion() {
+            return settings.formatVersion();
+        }
+    }
 
     /** Deletes a policy. Its backups stay. */
     record DeleteBackupPolicy(String name) implements Version2 {}
 
     /** Replaces the status of a policy that is still at that revision. */
     record SetBackupStatus(String policy, long expectedRevision, BackupStatus status)
-            implements Version2 {}
+            implements Version2 {
+        @Override
+        public int formatVersion() {
+            return status.formatVersion();
+        }
+    }
 
     /**
      * Changes a policy's status and takes snapshots, which become the layers of its running backup.
      */
-    record BeginBackup(SetBackupStatus change, TakeSnapshots snapshots) implements Version2 {}
+    record BeginBackup(SetBackupStatus change, TakeSnapshots snapshots) implements Version2 {
+        @Override
+        public int formatVersion() {
+            return change.formatVersion();
+        }
+    }
 
     /**
      * Creates a volume that reads as its base, and starts the job that fills it. The result's value

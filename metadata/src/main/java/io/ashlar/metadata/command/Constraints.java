@@ -21,6 +21,7 @@ final class Constraints {
         ControlState after =
                 ProjectRules.tidied(before, SnapshotViews.tidied(before, result.state()));
         after = FreedLuns.recorded(before, MappingRules.tidied(after));
+        after = BackupMembership.tidied(before, after);
         Result refusal = MappingRules.exclusivityRefusal(step, after);
         if (refusal == null) {
             refusal = ProjectQuotas.refusal(step, after);

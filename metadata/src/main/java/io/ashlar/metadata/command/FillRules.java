@@ -32,6 +32,10 @@ final class FillRules {
                     Limits.EXTERNAL_BASES_MAX
                             + " volumes are being restored or imported already; wait for their jobs");
         }
+        Result refusal = BackupRules.refusal(step, base);
+        if (refusal != null) {
+            return refusal;
+        }
         Result created = ControlStateMachine.apply(step.state(), step.index(), command.creation());
         if (created.outcome() instanceof Outcome.Rejected) {
             return created;

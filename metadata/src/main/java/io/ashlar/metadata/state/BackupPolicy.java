@@ -4,8 +4,10 @@ import io.ashlar.common.VolumeId;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Volumes that are backed up together, as one series of a repository.
  *
- * @param volumes empty if all were deleted
+ * @param volumes those that it names; see {@link #members}
  * @param revision the log index of the last change
  */
 public record BackupPolicy(
@@ -44,7 +46,40 @@ public record BackupPolicy(
             long atSeconds,
             Keep keep,
             long bytesPerSecond,
-            long verifySeconds) {
+            long verifySeconds,
+            BackupSelection selection) {
+        /** With only the settings of format version 2. */
+        public Settings(
+                String repository,
+                long everySeconds,
+                long atSeconds,
+                Keep keep,
+                long bytesPerSecond,
+                long verifySeconds) {
+            this(
+                    repository,
+                    everySeconds,
+                    atSeconds,
+                    keep,
+                    bytesPerSecond,
+                    verifySeconds,
+                    BackupSelection.NONE);
+        }
+
+        public Settings with(BackupSelection other) {
+            return new Settings(
+                    repository,
+                    everySeconds,
+                    atSeconds,
+                    keep,
+                    bytesPerSecond,
+                    verifySeconds,
+                    other);
+        }
+
+        public int formatVersion() {
+            return selection.equals(BackupSelection.NONE) ? 2 : 3;
+        }
 
         /** The latest scheduled time up to now; 0 without a schedule. */
         public long due(long nowMillis) {
@@ -72,7 +107,7 @@ public record BackupPolicy(
                         + Limits.BACKUPS_KEPT_MAX
                         + " in all";
             }
-            return null;
+            return selection.problem();
         }
 
         private static boolean isPeriod(long seconds) {
@@ -94,21 +129,84 @@ public record BackupPolicy(
                 name, Collections.unmodifiableSortedSet(left), settings, status, revision);
     }
 
-    /** The volumes that can have a snapshot now. */
+    /** Keeps the revision, so that a worker's next change of the status is not refused. */
+    public BackupPolicy with(SortedSet<VolumeId> named, BackupSelection selection) {
+        return new BackupPolicy(
+                name,
+                Collections.unmodifiableSortedSet(named),
+                settings.with(selection),
+                status,
+                revision);
+    }
+
+    /**
+     * The volumes that it names or selects, except those in the trash. The named ones are first.
+     */
+    public List<VolumeRecord> members(ControlState state) {
+        Stream<VolumeRecord> selected =
+                settings.selection.hasCriteria()
+                        ? state.volumes().values().stream()
+                                .filter(volume ->
+                                        !volumes.contains(volume.id())
+                                                && settings.selection.selects(volume))
+                        : Stream.empty();
+        return Stream.concat(named(state).filter(volume -> !volume.isTrashed()), selected).toList();
+    }
+
+    private Stream<VolumeRecord> named(ControlState state) {
+        return volumes.stream().map(state.volumes()::get).filter(Objects::nonNull);
+    }
+
+    /** The volumes of a backup that begins now. */
     public List<VolumeId> availableVolumes(ControlState state) {
-        return volumes.stream()
+        return members(state).stream()
+                .limit(Limits.VOLUMES_PER_BACKUP_MAX)
+                .map(VolumeRecord::id)
                 .filter(id -> !state.isIncomplete(id))
-                .filter(id ->
-                        Optional.ofNullable(state.volumes().get(id))
-                                .filter(volume -> !volume.isTrashed())
-                                .isPresent())
                 .toList();
     }
 
+    /** Why a policy does not back up a volume that its operator expects it to. */
+    public enum Loss {
+        /** The named volume is in the trash, or purged. */
+        DELETED,
+        /** Another volume has taken the name, and is not in the policy. */
+        REPLACED,
+        /** The policy selects more volumes than a backup can have. */
+        OVER_LIMIT
+    }
+
+    /** By the volumes' names. */
+    public SortedMap<String, Loss> lostVolumes(ControlState state) {
+        SortedMap<String, Loss> lost = new TreeMap<>();
+        settings.selection.deletedNames().forEach(each -> lost.put(each, Loss.DELETED));
+        named(state)
+                .filter(VolumeRecord::isTrashed)
+                .forEach(volume -> lost.put(volume.name(), Loss.DELETED));
+        if (!lost.isEmpty() || !settings.selection.formerNames().isEmpty()) {
+            for (VolumeRecord volume : state.volumes().values()) {
+                if (!volume.isTrashed()
+                        && (lost.containsKey(volume.name())
+                                || settings.selection.formerNames().contains(volume.name()))) {
+                    lost.put(volume.name(), Loss.REPLACED);
+                }
+            }
+        }
+        int count = 0;
+        for (VolumeRecord member : members(state)) {
+            if (++count <= Limits.VOLUMES_PER_BACKUP_MAX) {
+                lost.remove(member.name());
+            } else {
+                lost.put(member.name(), Loss.OVER_LIMIT);
+            }
+        }
+        return lost;
+    }
+
     /** Whether the running backup reads this snapshot, or the next one will compare with it. */
-    public boolean needs(VolumeId volume, long layer) {
-        return volumes.contains(volume)
+    public boolean needs(VolumeRecord volume, long layer) {
+        return (volumes.contains(volume.id()) || settings.selection.selects(volume))
                 && Stream.concat(status.running().stream(), status.last().stream())
-                        .anyMatch(run -> run.layers().getOrDefault(volume, 0L) == layer);
+                        .anyMatch(run -> run.layers().getOrDefault(volume.id(), 0L) == layer);
     }
 }

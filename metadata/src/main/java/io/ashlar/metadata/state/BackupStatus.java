@@ -2,10 +2,12 @@ package io.ashlar.metadata.state;
 
 import io.ashlar.common.Check;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The progress of a policy. The leader, the worker and the API change it by compare-and-set.
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
  * @param error of the last attempt; empty after a success
  * @param damagedRuns retained backups that cannot be restored completely
  * @param repositoryBytes what the series occupies
+ * @param ledger anything but {@link Ledger#NONE} needs format version 3
  */
 public record BackupStatus(
         UUID series,
@@ -32,7 +35,40 @@ public record BackupStatus(
         Verification verification,
         String error,
         SortedSet<Long> damagedRuns,
-        long repositoryBytes) {
+        long repositoryBytes,
+        Ledger ledger) {
+    /**
+     * What the cluster knows about the repository, so that it notices a loss of all objects.
+     *
+     * @param retainedRuns of this series
+     * @param lostBackups the ids of backups of former series that the repository has lost
+     * @param unreadable which data the newest backup lacks, because the cluster could not read it
+     * @param isDeletionDenied whether the repository has refused the last pruning
+     */
+    public record Ledger(
+            SortedSet<Long> retainedRuns,
+            SortedSet<String> lostBackups,
+            String unreadable,
+            boolean isDeletionDenied) {
+        public static final Ledger NONE =
+                new Ledger(Collections.emptySortedSet(), Collections.emptySortedSet(), "", false);
+
+        public Ledger {
+            unreadable = printable(unreadable);
+        }
+
+        public Ledger withRuns(SortedSet<Long> retained, boolean isDenied) {
+            return new Ledger(retained, lostBackups, unreadable, isDenied);
+        }
+
+        public Ledger withLost(SortedSet<String> ids) {
+            return new Ledger(retainedRuns, ids, unreadable, isDeletionDenied);
+        }
+
+        public Ledger withUnreadable(String text) {
+            return new Ledger(retainedRuns, lostBackups, text, isDeletionDenied);
+        }
+    }
 
     /**
      * A verification yields to backups, and continues after them.
@@ -52,15 +88,34 @@ public record BackupStatus(
                 running.isPresent()
                         == task.filter(each -> each.kind() == BackupTask.Kind.BACKUP).isPresent(),
                 "a run without its task");
-        error =
-                error.codePoints()
-                        .limit(Limits.BACKUP_ERROR_MAX)
-                        .map(c -> Character.isISOControl(c) ? ' ' : c)
-                        .collect(
-                                StringBuilder::new,
-                                StringBuilder::appendCodePoint,
-                                StringBuilder::append)
-                        .toString();
+        error = printable(error);
+    }
+
+    private static String printable(String text) {
+        return text.codePoints()
+                .limit(Limits.BACKUP_ERROR_MAX)
+                .map(c -> Character.isISOControl(c) ? ' ' : c)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+
+    public int formatVersion() {
+        return ledger.equals(Ledger.NONE) ? 2 : 3;
+    }
+
+    /** Format version 3 refuses any other status. */
+    public boolean isWithinLimits() {
+        List<BackupRun> runs = Stream.concat(running.stream(), last.stream()).toList();
+        return Stream.of(damagedRuns, ledger.retainedRuns, ledger.lostBackups)
+                        .allMatch(set -> set.size() <= Limits.BACKUP_RUNS_MAX)
+                && runs.stream()
+                        .allMatch(run -> run.layers().size() <= Limits.VOLUMES_PER_BACKUP_MAX)
+                && Stream.of(
+                                runs.stream().map(BackupRun::object),
+                                ledger.lostBackups.stream(),
+                                Stream.of(verification.cursor))
+                        .flatMap(ids -> ids)
+                        .allMatch(id -> id.length() <= Limits.NAME_MAX);
     }
 
     /** A new series, whose first backup is requested. */
@@ -77,7 +132,8 @@ public record BackupStatus(
                 new Verification(false, "", 0),
                 "",
                 Collections.emptySortedSet(),
-                0);
+                0,
+                Ledger.NONE);
     }
 
     public BackupStatus with(Consumer<Draft> change) {
@@ -95,7 +151,8 @@ public record BackupStatus(
                 next.verification,
                 next.error,
                 next.damagedRuns,
-                next.repositoryBytes);
+                next.repositoryBytes,
+                next.ledger);
     }
 
     /** A mutable copy. */
@@ -110,6 +167,7 @@ public record BackupStatus(
         public String error;
         public SortedSet<Long> damagedRuns;
         public long repositoryBytes;
+        public Ledger ledger;
 
         private Draft(BackupStatus from) {
             nextRun = from.nextRun;
@@ -122,6 +180,7 @@ public record BackupStatus(
             error = from.error;
             damagedRuns = from.damagedRuns;
             repositoryBytes = from.repositoryBytes;
+            ledger = from.ledger;
         }
     }
 }

@@ -138,6 +138,15 @@ public final class Limits {
     /** The sum of a policy's retention counts. */
     public static final int BACKUPS_KEPT_MAX = 2000;
 
+    /** Entries in each list of backups that a policy's status has. */
+    public static final int BACKUP_RUNS_MAX = 4096;
+
+    /** Characters of each part of the address of a repository or an external base. */
+    public static final int BACKUP_ADDRESS_MAX = 512;
+
+    /** A repository's sealed key and credentials. */
+    public static final int BACKUP_SECRETS_BYTES_MAX = 12_288;
+
     /** Characters of a policy's error. */
     public static final int BACKUP_ERROR_MAX = 600;
 

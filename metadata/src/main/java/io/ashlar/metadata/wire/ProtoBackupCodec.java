@@ -11,6 +11,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupSelection;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ExternalBase;
@@ -96,7 +97,10 @@ final class ProtoBackupCodec {
                 .setRegion(repository.region())
                 .setAccessKeyId(repository.accessKeyId())
                 .setCaCertificates(repository.caCertificates())
-                .setSecrets(toMessage(repository.secrets()));
+                .setSecrets(toMessage(repository.secrets()))
+                .setHasSessionToken(repository.options().hasSessionToken())
+                .setUsesCredentialChain(repository.options().usesCredentialChain())
+                .setUsesVirtualHost(repository.options().usesVirtualHost());
     }
 
     private static BackupRepository repository(Proto.BackupRepository message) {
@@ -107,7 +111,11 @@ final class ProtoBackupCodec {
                 message.getRegion(),
                 message.getAccessKeyId(),
                 message.getCaCertificates(),
-                sealed(message.getSecrets()));
+                sealed(message.getSecrets()),
+                new BackupRepository.Options(
+                        message.getHasSessionToken(),
+                        message.getUsesCredentialChain(),
+                        message.getUsesVirtualHost()));
     }
 
     static Proto.Sealed.Builder toMessage(Sealed sealed) {
@@ -152,7 +160,11 @@ final class ProtoBackupCodec {
                 .setKeepWeekly(settings.keep().weekly())
                 .setKeepMonthly(settings.keep().monthly())
                 .setBytesPerSecond(settings.bytesPerSecond())
-                .setVerifySeconds(settings.verifySeconds());
+                .setVerifySeconds(settings.verifySeconds())
+                .addAllLabels(settings.selection().labels())
+                .setProject(settings.selection().project())
+                .addAllDeletedNames(settings.selection().deletedNames())
+                .addAllFormerNames(settings.selection().formerNames());
     }
 
     private static SortedSet<VolumeId> volumes(Proto.BackupPolicy message) {
@@ -171,7 +183,11 @@ final class ProtoBackupCodec {
                         message.getKeepWeekly(),
                         message.getKeepMonthly()),
                 message.getBytesPerSecond(),
-                message.getVerifySeconds());
+                message.getVerifySeconds(),
+                BackupSelection.of(message.getLabelsList(), message.getProject())
+                        .withNames(
+                                new TreeSet<>(message.getDeletedNamesList()),
+                                new TreeSet<>(message.getFormerNamesList())));
     }
 
     // ---- bases

@@ -58,7 +58,11 @@ final class ProtoBackupStatusCodec {
                         .setVerifiedMillis(status.verification().doneMillis())
                         .setError(status.error())
                         .addAllDamagedRuns(status.damagedRuns())
-                        .setRepositoryBytes(status.repositoryBytes());
+                        .setRepositoryBytes(status.repositoryBytes())
+                        .addAllRetainedRuns(status.ledger().retainedRuns())
+                        .addAllLostBackups(status.ledger().lostBackups())
+                        .setUnreadable(status.ledger().unreadable())
+                        .setIsDeletionDenied(status.ledger().isDeletionDenied());
         status.task().ifPresent(task -> message.setTask(toMessage(task)));
         status.running().ifPresent(run -> message.setRunning(toMessage(run)));
         status.last().ifPresent(run -> message.setLast(toMessage(run)));
@@ -81,7 +85,14 @@ final class ProtoBackupStatusCodec {
                         message.getVerifiedMillis()),
                 message.getError(),
                 Collections.unmodifiableSortedSet(new TreeSet<>(message.getDamagedRunsList())),
-                message.getRepositoryBytes());
+                message.getRepositoryBytes(),
+                new BackupStatus.Ledger(
+                        Collections.unmodifiableSortedSet(
+                                new TreeSet<>(message.getRetainedRunsList())),
+                        Collections.unmodifiableSortedSet(
+                                new TreeSet<>(message.getLostBackupsList())),
+                        message.getUnreadable(),
+                        message.getIsDeletionDenied()));
     }
 
     private static Proto.BackupTask.Builder toMessage(BackupTask task) {

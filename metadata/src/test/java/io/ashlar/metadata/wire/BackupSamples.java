@@ -10,6 +10,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.BackupRun;
+import io.ashlar.metadata.state.BackupSelection;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.BackupTask;
 import io.ashlar.metadata.state.ExternalBase;
@@ -71,6 +72,37 @@ public final class BackupSamples {
                         new BackupStatus.Verification(true, "pack", 1200),
                         "failed; retry",
                         new TreeSet<>(List.of(1L)),
-                        70));
+                        70,
+                        BackupStatus.Ledger.NONE));
+    }
+
+    /** The commands that set the fields of format version 3. */
+    public static List<Command> ofVersion3(VolumeId volume, long index) {
+        Command.SetBackupPolicy policy = policy(volume);
+        var selection =
+                BackupSelection.of(List.of("tier=gold"), "")
+                        .withNames(new TreeSet<>(List.of("gone")), new TreeSet<>(List.of("old")));
+        var ledger =
+                new BackupStatus.Ledger(
+                        new TreeSet<>(List.of(1L, 2L)),
+                        new TreeSet<>(List.of("0000000a-7")),
+                        "db",
+                        true);
+        var repository =
+                new BackupRepository(
+                        "role",
+                        "s3://b/q",
+                        "",
+                        "",
+                        "",
+                        "",
+                        REPOSITORY.secrets(),
+                        new BackupRepository.Options(true, true, true));
+        return List.of(
+                new Command.SetBackupPolicy(
+                        "gold", policy.volumes(), policy.settings().with(selection), SERIES, 1000),
+                new Command.SetBackupStatus(
+                        "gold", index, status(index).status().with(next -> next.ledger = ledger)),
+                new Command.SetBackupRepository(repository, Optional.empty()));
     }
 }

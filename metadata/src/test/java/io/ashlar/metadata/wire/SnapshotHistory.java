@@ -468,6 +468,14 @@ final class SnapshotHistory {
     private static Snapshot withFormatVersion3(Snapshot snapshot) {
         ControlState state = snapshot.state();
         state = state.withVersions(state.versions().withActive(3));
+        state =
+                after(
+                                new Snapshot(state, snapshot.sessions()),
+                                BackupSamples.ofVersion3(
+                                                state.backups().bases().firstKey(),
+                                                state.index() + 1)
+                                        .toArray(Command[]::new))
+                        .state();
         return new Snapshot(state, snapshot.sessions());
     }
 

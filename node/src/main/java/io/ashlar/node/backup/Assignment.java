@@ -39,13 +39,24 @@ record Assignment(MetadataClient metadata, String name, long id, BackupTask.Kind
         replace(status -> status.with(change));
     }
 
+    /**
+     * Whether the status can have a {@link BackupStatus.Ledger}; otherwise changes of it are
+     * dropped.
+     */
+    boolean hasLedger() {
+        return metadata.state().versions().active() >= 3;
+    }
+
     void replace(UnaryOperator<BackupStatus> change) {
         while (true) {
             BackupPolicy policy = policy();
+            BackupStatus status = change.apply(policy.status());
+            if (!hasLedger()) {
+                status = status.with(next -> next.ledger = BackupStatus.Ledger.NONE);
+            }
             var outcome = new CompletableFuture<Outcome>();
             metadata.submit(
-                    new Command.SetBackupStatus(
-                            name, policy.revision(), change.apply(policy.status())),
+                    new Command.SetBackupStatus(name, policy.revision(), status),
                     Runnable::run,
                     outcome::complete);
             if (Futures.await(outcome) instanceof Outcome.Applied) {

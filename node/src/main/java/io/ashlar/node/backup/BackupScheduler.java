@@ -320,7 +320,7 @@ public final class BackupScheduler implements AutoCloseable {
                 }
                 BackupPolicy policy = state.backups().policies().get(name);
                 Command delete = new Command.DeferSnapshotDeletion(volume.id(), snapshot.layer());
-                if ((policy == null || !policy.needs(volume.id(), snapshot.layer()))
+                if ((policy == null || !policy.needs(volume, snapshot.layer()))
                         && trial(state, delete) instanceof Outcome.Applied) {
                     try {
                         control.submitPlain(delete);

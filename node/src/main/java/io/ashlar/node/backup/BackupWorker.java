@@ -2,36 +2,37 @@ package io.ashlar.node.backup;
 
 import io.ashlar.backup.Backup;
 import io.ashlar.backup.BackupWriter;
+import io.ashlar.backup.Committed;
 import io.ashlar.backup.Inventory;
 import io.ashlar.backup.Pruner;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.Retention;
 import io.ashlar.backup.Series;
+import io.ashlar.backup.SeriesTakenException;
 import io.ashlar.backup.SnapshotSource;
 import io.ashlar.backup.Verifier;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.format.ObjectId;
 import io.ashlar.backup.store.StorageException;
-import io.ashlar.common.Nonces;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRun;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.BackupTask;
 import io.ashlar.metadata.state.ControlState;
-import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.snapshots.Pacer;
-import io.ashlar.node.api.snapshots.SnapshotContents;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,16 +43,21 @@ final class BackupWorker implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(BackupWorker.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(3);
 
+    private static final Duration INDEX_PATIENCE = Duration.ofSeconds(30);
+
+    /** A failing backup frees space after this many failures, and then after each twelve more. */
+    private static final int FAILURES_BEFORE_PRUNING = 2;
+
+    private static final int FAILURES_BETWEEN_PRUNINGS = 12;
+
     private final Assignment assignment;
-    private final Repositories repositories;
-    private final SnapshotContents contents;
+    private final WorkerContext context;
     private final Pacer pacer;
     private long reportedNanos = System.nanoTime();
 
-    BackupWorker(Assignment assignment, Repositories repositories, SnapshotContents contents) {
+    BackupWorker(Assignment assignment, WorkerContext context) {
         this.assignment = assignment;
-        this.repositories = repositories;
-        this.contents = contents;
+        this.context = context;
         this.pacer = new Pacer(() -> assignment.policy().settings().bytesPerSecond());
     }
 
@@ -90,40 +96,118 @@ final class BackupWorker implements Runnable {
         BackupPolicy policy = assignment.policy();
         ControlState state = assignment.metadata().state();
         try (Repository repository =
-                repositories.open(
-                        Repositories.named(state, policy.settings().repository()), pacer)) {
+                context.repositories()
+                        .apply(Repositories.named(state, policy.settings().repository()), pacer)) {
             Series series = repository.series(policy.status().series());
             ObjectId committed =
                     policy.status()
                             .last()
                             .flatMap(last -> ObjectId.parse(last.object()))
                             .orElse(null);
-            Manifest newest;
+            Committed newest;
             try {
-                newest = committed == null ? null : series.publish(committed);
+                newest = committed == null ? null : series.history().publish(committed);
             } catch (StorageException e) {
-                e.rethrowUnlessDataLoss();
-                beginSeries();
+                e.rethrowUnlessAboutObject();
+                onNewestLost(policy.status(), series);
                 return;
             }
             switch (assignment.kind()) {
-                case BACKUP -> backUp(policy, series, newest);
-                case PRUNE ->
-                        prune(
+                case BACKUP -> {
+                    if (makeRoom(policy.status(), series, newest)) {
+                        backUp(policy, series, newest == null ? null : newest.manifest());
+                    }
+                }
+                case PRUNE -> prune(repository, series, Objects.requireNonNull(newest));
+                case VERIFY ->
+                        verify(
+                                policy,
+                                repository,
                                 series,
-                                Objects.requireNonNull(committed),
-                                Objects.requireNonNull(newest));
-                case VERIFY -> verify(policy, series, Objects.requireNonNull(newest));
+                                Objects.requireNonNull(newest).manifest());
             }
+        } catch (SeriesTakenException e) {
+            assignment.policy();
+            LOG.warn(
+                    "a full backup begins a new series of backup policy {}, since this cluster was put back in time or has a copy: {}",
+                    assignment.name(),
+                    e.getMessage());
+            beginSeries(Set.of(), policy.status().verification().isOpen());
         }
     }
 
-    /** Without the newest manifest, nothing says what the series needs. So it is left as it is. */
-    private void beginSeries() {
+    /** No later backup can follow that manifest, so the series is left as it is. */
+    private void onNewestLost(BackupStatus status, Series series) {
+        SortedSet<Long> lost = Findings.lostRuns(series, Findings.believedRuns(status));
+        assignment.policy();
         LOG.error(
-                "the newest manifest of backup policy {} is lost, so a full backup begins a new series",
+                "the repository has lost {} backups of policy {}, the newest among them",
+                lost.size(),
                 assignment.name());
-        assignment.replace(_ -> BackupStatus.begin(UUID.randomUUID(), System.currentTimeMillis()));
+        boolean isVerifying = assignment.kind() == BackupTask.Kind.VERIFY;
+        if (isVerifying && !assignment.hasLedger()) {
+            // A new series would forget the loss, so that is left to the next backup.
+            assignment.update(next -> {
+                end(next);
+                next.damagedRuns = Findings.bounded(lost);
+                next.verification = verified();
+            });
+        } else {
+            beginSeries(lost, !isVerifying && status.verification().isOpen());
+        }
+    }
+
+    private void beginSeries(Set<Long> lostRuns, boolean isVerificationOpen) {
+        ByteBuffer random = ByteBuffer.wrap(context.random().next(2 * Long.BYTES));
+        BackupStatus begun =
+                BackupStatus.begin(
+                        new UUID(random.getLong(), random.getLong()), context.clock().millis());
+        assignment.replace(former -> {
+            SortedSet<String> lost = new TreeSet<>(former.ledger().lostBackups());
+            lostRuns.forEach(run -> lost.add(Backup.id(former.series(), run)));
+            return begun.with(next -> {
+                next.ledger = next.ledger.withLost(Findings.bounded(lost));
+                next.verification =
+                        isVerificationOpen ? next.verification.opened() : next.verification;
+            });
+        });
+    }
+
+    /**
+     * Deletes what abandoned runs have uploaded and, while attempts fail, all other garbage.
+     *
+     * @return false if it has abandoned this run too, so that the next one can delete its objects
+     */
+    private boolean makeRoom(BackupStatus status, Series series, @Nullable Committed newest) {
+        BackupRun run = status.running().orElseThrow();
+        boolean isStuck =
+                status.task().orElseThrow().failures() % FAILURES_BETWEEN_PRUNINGS
+                        == FAILURES_BEFORE_PRUNING;
+        Pruner pruner = new Pruner(series);
+        try {
+            if (isStuck && newest != null) {
+                long now = context.clock().millis();
+                Set<Long> expired =
+                        series.pins().unpinned(Retention.expired(newest.manifest(), now), now);
+                expired.removeAll(Cleanup.restoredRuns(assignment.metadata().state(), series.id()));
+                pruner.prune(newest, expired);
+            }
+            pruner.abandonBetween(newest == null ? 0 : newest.run(), run.number());
+            if (!isStuck
+                    || status.ledger().isDeletionDenied()
+                    || !pruner.isMostlyGarbage(run.number(), ObjectId.parse(run.object()))) {
+                return true;
+            }
+        } catch (StorageException e) {
+            LOG.info("backup policy {} frees no space: {}", assignment.name(), e.getMessage());
+            return true;
+        }
+        assignment.update(next -> {
+            next.task = Optional.empty();
+            next.running = Optional.empty();
+            next.isRequested = true;
+        });
+        return false;
     }
 
     private void backUp(BackupPolicy policy, Series series, @Nullable Manifest previous) {
@@ -133,16 +217,7 @@ final class BackupWorker implements Runnable {
         List<SnapshotSource> volumes = new ArrayList<>();
         run.layers()
                 .forEach((volume, layer) ->
-                        volumes.add(
-                                ClusterSnapshot.of(contents, state, volume, layer, status.last())));
-        Set<Long> restoring = new HashSet<>();
-        for (ExternalBase base : state.backups().bases().values()) {
-            if (base instanceof ExternalBase.OfBackup backup
-                    && backup.series().equals(status.series())) {
-                restoring.add(backup.run());
-            }
-        }
-        BackupPolicy.Keep keep = policy.settings().keep();
+                        volumes.add(context.snapshots().of(state, volume, layer, status.last())));
         var plan =
                 new BackupWriter.Plan(
                         policy.name(),
@@ -151,21 +226,21 @@ final class BackupWorker implements Runnable {
                         volumes,
                         previous,
                         ObjectId.parse(run.object()).orElse(null),
-                        new Retention(keep.last(), keep.daily(), keep.weekly(), keep.monthly()),
+                        Cleanup.retention(policy),
                         status.damagedRuns(),
-                        restoring);
+                        Cleanup.restoredRuns(state, series.id()));
         var tracker = new Tracker(run);
-        ExecutorService executor = Executors.newCachedThreadPool(Repositories.threads("backup-io"));
+        ExecutorService executor = context.executors().get();
         try {
             ObjectId manifest =
                     new BackupWriter(
                                     series,
                                     plan,
-                                    BackupWriter.Limits.DEFAULT,
+                                    context.limits(),
                                     tracker,
                                     executor,
-                                    Nonces.system())
-                            .write(System::currentTimeMillis);
+                                    context.random())
+                            .write(context.clock());
             BackupRun done = tracker.run(manifest.toString());
             LOG.info(
                     "backup {} of policy {} has read {} bytes, and stored {}",
@@ -236,19 +311,48 @@ final class BackupWorker implements Runnable {
         return isDue;
     }
 
-    private void prune(Series series, ObjectId committed, Manifest newest) {
-        Inventory inventory = Pruner.prune(series, committed, newest);
-        assignment.update(next -> end(next, inventory));
+    private void prune(Repository repository, Series series, Committed newest) {
+        Inventory pruned = tryToPrune(series, newest);
+        Inventory inventory =
+                (pruned != null ? pruned : Inventory.of(series, newest.manifest()))
+                        .checked(Set.of());
+        repository.catalog().completeIndex(INDEX_PATIENCE);
+        assignment.update(next -> {
+            end(next);
+            Findings.record(next, inventory);
+            next.ledger =
+                    next.ledger
+                            .withRuns(next.ledger.retainedRuns(), pruned == null)
+                            .withUnreadable(Findings.unreadable(newest.manifest()));
+            next.isRequested |= inventory.needsRepair();
+        });
     }
 
-    private static void end(BackupStatus.Draft next, Inventory inventory) {
+    /** Null if the credentials may not delete, which is a choice and no failure. */
+    private @Nullable Inventory tryToPrune(Series series, Committed newest) {
+        try {
+            return new Pruner(series).prune(newest, Set.of());
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.UNDELETABLE) {
+                throw e;
+            }
+            LOG.info("backup policy {} is not pruned: {}", assignment.name(), e.getMessage());
+            return null;
+        }
+    }
+
+    private static void end(BackupStatus.Draft next) {
         next.task = Optional.empty();
         next.error = "";
-        next.damagedRuns = inventory.damagedRuns();
-        next.repositoryBytes = inventory.bytes();
     }
 
-    private void verify(BackupPolicy policy, Series series, Manifest newest) {
+    private BackupStatus.Verification verified() {
+        return new BackupStatus.Verification(false, "", context.clock().millis());
+    }
+
+    private void verify(
+            BackupPolicy policy, Repository repository, Series series, Manifest newest) {
+        Verifier verifier = new Verifier(series);
         Inventory inventory = Inventory.of(series, newest);
         long total = inventory.bytes();
         BackupStatus.Verification begun = policy.status().verification();
@@ -261,7 +365,7 @@ final class BackupWorker implements Runnable {
             }
             assignment.policy();
             pacer.accept(pack.getValue());
-            if (!Verifier.verify(series, pack.getKey(), pack.getValue())) {
+            if (!verifier.verify(pack.getKey(), pack.getValue())) {
                 LOG.warn("pack {} of backup policy {} is damaged", pack.getKey(), policy.name());
             }
             long position = done;
@@ -275,12 +379,17 @@ final class BackupWorker implements Runnable {
                 });
             }
         }
-        Inventory after = Inventory.of(series, newest);
+        Inventory after = verifier.finish(newest);
+        SortedSet<String> stillLost =
+                Findings.stillLost(repository, policy.status().ledger().lostBackups());
         assignment.update(next -> {
-            end(next, after);
-            next.verification =
-                    new BackupStatus.Verification(false, "", System.currentTimeMillis());
-            next.isRequested |= after.damagedRuns().contains(newest.run());
+            end(next);
+            Findings.record(next, after);
+            SortedSet<String> lost = new TreeSet<>(next.ledger.lostBackups());
+            lost.retainAll(stillLost);
+            next.ledger = next.ledger.withLost(lost);
+            next.verification = verified();
+            next.isRequested |= after.needsRepair();
         });
     }
 }

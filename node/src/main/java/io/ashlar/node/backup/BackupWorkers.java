@@ -17,8 +17,7 @@ import java.util.Set;
 public final class BackupWorkers implements AutoCloseable {
     private final ProcessId self;
     private final MetadataClient metadata;
-    private final Repositories repositories;
-    private final SnapshotContents contents;
+    private final WorkerContext context;
     private final Map<Assignment, Thread> threads = new HashMap<>();
     private boolean isClosed;
 
@@ -29,8 +28,7 @@ public final class BackupWorkers implements AutoCloseable {
             SnapshotContents contents) {
         this.self = self;
         this.metadata = metadata;
-        this.repositories = repositories;
-        this.contents = contents;
+        this.context = WorkerContext.of(repositories, contents);
     }
 
     /** Does not block. */
@@ -59,9 +57,7 @@ public final class BackupWorkers implements AutoCloseable {
                     _ -> {
                         Thread thread =
                                 Repositories.threads("backup")
-                                        .newThread(
-                                                new BackupWorker(
-                                                        assignment, repositories, contents));
+                                        .newThread(new BackupWorker(assignment, context));
                         thread.start();
                         return thread;
                     });

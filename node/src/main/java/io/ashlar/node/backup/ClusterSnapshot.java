@@ -86,6 +86,13 @@ record ClusterSnapshot(
 
     @Override
     public byte[] read(long offset, int length) {
-        return contents.read(volume, snapshot, offset, length);
+        try {
+            return contents.read(volume, snapshot, offset, length);
+        } catch (ApiException e) {
+            if (e.failure().code().equals("lost")) {
+                throw new UnreadableException(e.failure().message());
+            }
+            throw e;
+        }
     }
 }

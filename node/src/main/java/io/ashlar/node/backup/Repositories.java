@@ -10,6 +10,8 @@ import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.metadata.state.ControlState;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,12 +30,20 @@ public final class Repositories {
     /** Below the time in which a change request must begin its first step. */
     private static final int CALL_SECONDS_MAX = 12;
 
+    /** How long a call waits for single series. */
+    public static final Duration PATIENCE = Duration.ofSeconds(9);
+
     private static final int CALLS_PER_SOURCE_MAX = 8;
 
     /** A repository's location and key, in clear. */
     public record Access(StoreLocation location, RepositoryKey key) {
         public BackupRepository seal(String name, ClusterKeys keys) {
-            byte[] secret = location.secretAccessKey().reveal();
+            StoreLocation.Options options = location.options();
+            boolean hasToken = options.sessionToken().length() > 0;
+            byte[] secret =
+                    (text(location.secretAccessKey())
+                                    + (hasToken ? "\n" + text(options.sessionToken()) : ""))
+                            .getBytes(StandardCharsets.UTF_8);
             byte[] both =
                     ByteBuffer.allocate(RepositoryKey.BYTES + secret.length)
                             .put(key.secret().reveal())
@@ -46,7 +56,13 @@ public final class Repositories {
                     location.region(),
                     location.accessKeyId(),
                     location.caCertificates(),
-                    keys.seal(BackupRepository.purpose(name), both));
+                    keys.seal(BackupRepository.purpose(name), both),
+                    new BackupRepository.Options(
+                            hasToken, options.usesCredentialChain(), options.usesVirtualHost()));
+        }
+
+        private static String text(Secret secret) {
+            return new String(secret.reveal(), StandardCharsets.UTF_8);
         }
     }
 
@@ -70,7 +86,16 @@ public final class Repositories {
                                                 + repository.name()
                                                 + ", is missing",
                                         "put it back into the key file"));
-        Secret secret = Secret.of(Arrays.copyOfRange(both, RepositoryKey.BYTES, both.length));
+        BackupRepository.Options options = repository.options();
+        String secrets =
+                new String(
+                        both,
+                        RepositoryKey.BYTES,
+                        both.length - RepositoryKey.BYTES,
+                        StandardCharsets.UTF_8);
+        int end = options.hasSessionToken() ? secrets.lastIndexOf('\n') : secrets.length();
+        Secret secret = Secret.of(secrets.substring(0, end));
+        Secret token = Secret.of(secrets.substring(end).strip());
         return new Access(
                 new StoreLocation(
                         repository.url(),
@@ -78,7 +103,9 @@ public final class Repositories {
                         repository.region(),
                         repository.accessKeyId(),
                         secret,
-                        repository.caCertificates()),
+                        repository.caCertificates(),
+                        new StoreLocation.Options(
+                                token, options.usesCredentialChain(), options.usesVirtualHost())),
                 new RepositoryKey(Secret.of(Arrays.copyOf(both, RepositoryKey.BYTES))));
     }
 

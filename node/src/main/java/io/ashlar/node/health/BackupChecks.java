@@ -3,15 +3,21 @@ package io.ashlar.node.health;
 import io.ashlar.api.HealthSchemas.Condition;
 import io.ashlar.backup.Backup;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRun;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -30,6 +36,7 @@ public final class BackupChecks {
             String subject = "policy/" + policy.name();
             String start = "backup policy " + policy.name();
             BackupStatus status = policy.status();
+            List<VolumeRecord> members = policy.members(state);
             if (!status.error().isEmpty()) {
                 raise.accept(
                         about(
@@ -37,7 +44,9 @@ public final class BackupChecks {
                                 subject,
                                 start + " has failed: " + status.error()));
             }
-            if (survey.nowMillis() > deadlineMillis(policy) && hasLiveVolume(state, policy)) {
+            if (survey.nowMillis() > deadlineMillis(policy)
+                    && members.stream()
+                            .anyMatch(volume -> !state.mirrors().isStandby(volume.id()))) {
                 String newest =
                         status.last()
                                 .map(run ->
@@ -50,24 +59,94 @@ public final class BackupChecks {
                                 start + " is overdue: " + newest,
                                 "'ashlar backup status' shows its progress; raise its rate limit or its period if it is too slow"));
             }
-            if (!status.damagedRuns().isEmpty()) {
-                String ids =
-                        status.damagedRuns().reversed().stream()
-                                .limit(NAMED_MAX)
-                                .map(run -> Backup.id(status.series(), run))
-                                .collect(Collectors.joining(", "));
+            damage(status)
+                    .ifPresent(text ->
+                            raise.accept(
+                                    about(
+                                            HealthCode.VOLUME_BACKUP_DAMAGED,
+                                            subject,
+                                            start + text)));
+            if (!status.ledger().lostBackups().isEmpty()) {
+                SortedSet<String> lost = status.ledger().lostBackups();
                 raise.accept(
-                        HealthCode.VOLUME_BACKUP_DAMAGED.about(
+                        HealthCode.VOLUME_BACKUP_LOST.about(
                                 subject,
-                                start
-                                        + " has "
-                                        + status.damagedRuns().size()
-                                        + " damaged backups, such as "
-                                        + ids,
-                                "check the repository's disks; new backups are intact, and retention removes the damaged ones"));
+                                "repository %s has lost %s backups of policy %s: %s"
+                                        .formatted(
+                                                policy.settings().repository(),
+                                                lost.size(),
+                                                policy.name(),
+                                                some(lost)),
+                                "put its objects back and run 'ashlar backup verify %s', or accept the loss with 'ashlar backup policy set %s --forget-lost'"
+                                        .formatted(policy.name(), policy.name())));
             }
-            checkSkipped(state, policy, raise);
+            checkLostVolumes(state, policy, members.isEmpty(), raise);
+            checkSkipped(state, policy, members, raise);
         }
+    }
+
+    /** In the form "problem; remedy". */
+    private static Optional<String> damage(BackupStatus status) {
+        if (status.damagedRuns().isEmpty()) {
+            return Optional.empty();
+        }
+        String ids =
+                status.damagedRuns().reversed().stream()
+                        .limit(NAMED_MAX)
+                        .map(run -> Backup.id(status.series(), run))
+                        .collect(Collectors.joining(", "));
+        String unreadable = status.ledger().unreadable();
+        return Optional.of(
+                " has "
+                        + status.damagedRuns().size()
+                        + " damaged backups, such as "
+                        + ids
+                        + (unreadable.isEmpty()
+                                ? "; check the repository's disks and lifecycle rules, and delete them or leave that to retention"
+                                : ", and the newest lacks "
+                                        + unreadable
+                                        + ", which the cluster cannot read; overwrite or discard the blocks that 'ashlar scrub status' lists"));
+    }
+
+    private static void checkLostVolumes(
+            ControlState state, BackupPolicy policy, boolean isEmpty, Consumer<Condition> raise) {
+        Map<BackupPolicy.Loss, List<String>> lost = new EnumMap<>(BackupPolicy.Loss.class);
+        policy.lostVolumes(state)
+                .forEach((name, loss) ->
+                        lost.computeIfAbsent(loss, _ -> new ArrayList<>()).add(name));
+        if (lost.isEmpty() && !isEmpty) {
+            return;
+        }
+        List<String> parts = new ArrayList<>();
+        lost.forEach((loss, names) ->
+                parts.add(
+                        some(names)
+                                + switch (loss) {
+                                    case DELETED -> " (deleted)";
+                                    case REPLACED -> " (another volume has the name now)";
+                                    case OVER_LIMIT ->
+                                            " (beyond "
+                                                    + Limits.VOLUMES_PER_BACKUP_MAX
+                                                    + " volumes)";
+                                }));
+        raise.accept(
+                HealthCode.VOLUME_NOT_BACKED_UP.about(
+                        "policy/" + policy.name(),
+                        "backup policy "
+                                + policy.name()
+                                + (lost.isEmpty()
+                                        ? " has no volume"
+                                        : " does not back up " + String.join(" and ", parts)),
+                        lost.containsKey(BackupPolicy.Loss.OVER_LIMIT)
+                                ? "divide its volumes among several policies"
+                                : "name or select its volumes again with 'ashlar backup policy set "
+                                        + policy.name()
+                                        + "', or delete the policy"));
+    }
+
+    private static String some(Collection<String> names) {
+        return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "");
     }
 
     /**
@@ -82,18 +161,13 @@ public final class BackupChecks {
                 : policy.settings().due(newest) + period + Math.max(period, GRACE_MILLIS);
     }
 
-    private static boolean hasLiveVolume(ControlState state, BackupPolicy policy) {
-        return policy.volumes().stream()
-                .anyMatch(id ->
-                        !VolumeRules.present(state, id).isTrashed()
-                                && !state.mirrors().isStandby(id));
-    }
-
     private static void checkSkipped(
-            ControlState state, BackupPolicy policy, Consumer<Condition> raise) {
-        for (VolumeId id : policy.volumes()) {
-            VolumeRecord volume = VolumeRules.present(state, id);
-            if (state.isIncomplete(id) && !volume.isTrashed() && !state.mirrors().isStandby(id)) {
+            ControlState state,
+            BackupPolicy policy,
+            List<VolumeRecord> members,
+            Consumer<Condition> raise) {
+        for (VolumeRecord volume : members) {
+            if (state.isIncomplete(volume.id()) && !state.mirrors().isStandby(volume.id())) {
                 raise.accept(
                         HealthCode.SCHEDULE_SKIPS_VOLUME.about(
                                 Subjects.volume(volume.name()),

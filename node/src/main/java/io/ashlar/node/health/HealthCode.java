@@ -62,6 +62,9 @@ public enum HealthCode {
     VOLUME_BACKUP_FAILED(WARNING, "The policy's backups or their verification wait for a retry."),
     VOLUME_BACKUP_OVERDUE(WARNING, "The newest backup is older than the policy promises."),
     VOLUME_BACKUP_DAMAGED(WARNING, "Parts of these backups cannot be restored."),
+    VOLUME_BACKUP_LOST(CRITICAL, "These backups cannot be restored."),
+    VOLUME_NOT_BACKED_UP(
+            WARNING, "These volumes get no backups, and retention removes their old ones."),
     RESTORE_STALLED(CRITICAL, "Reads of blocks that are not copied yet wait, and then fail."),
     SNAPSHOT_LIMIT(WARNING, "New snapshots are refused, and schedules skip them."),
     JOB_FAILED(WARNING, "What the job was started for is not done."),

@@ -1098,8 +1098,8 @@ paths:
       tags: [backups]
       summary: Add a repository, or change its address or credentials.
       description: >-
-        The repository is created if its location has none; otherwise the key must match. Its
-        secrets are encrypted with the cluster key, and never returned.
+        For a new name, or with `create`, the repository is created if its location has none;
+        otherwise the key must match. Its secrets are encrypted with the cluster key, and never returned.
       x-ashlar-audit: set backup repository {repository}
       x-ashlar-role: admin
       x-ashlar-verbs: [backup repository add]
@@ -1124,10 +1124,80 @@ paths:
       operationId: listVolumeBackups
       tags: [backups]
       summary: The retained backups in a repository, oldest first.
+      description: It leaves out unreadable series, which the list of series names.
       x-ashlar-role: viewer
       x-ashlar-verbs: [backup list]
       responses:
         '200': {description: Backups, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/VolumeBackup'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/backups/{backup}:
+    parameters:
+      - {name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}
+      - {name: backup, in: path, required: true, description: Id of the backup, schema: {type: string}}
+    delete:
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/DryRun'
+        - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
+      operationId: deleteVolumeBackup
+      tags: [backups]
+      summary: Delete a backup, and free its space.
+      description: >-
+        The newest backup of a series can be deleted only with the series. Needs format version 3.
+      x-ashlar-audit: deleted backup {backup} in {repository}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [backup delete]
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/BackupCleanup'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/series:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    get:
+      operationId: listBackupSeries
+      tags: [backups]
+      summary: The series in a repository, with their backups or why they are unreadable.
+      x-ashlar-role: viewer
+      x-ashlar-verbs: [backup list]
+      responses:
+        '200': {description: Series, content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/BackupSeries'}}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/series/{series}:
+    parameters:
+      - {name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}
+      - {name: series, in: path, required: true, description: 'Id of the series, or its first eight digits', schema: {type: string}}
+    delete:
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/DryRun'
+        - {name: force, in: query, description: 'Even if a restore from it began within the last week', schema: {type: boolean}}
+      operationId: deleteBackupSeries
+      tags: [backups]
+      summary: Delete all backups of a series.
+      description: >-
+        It is refused while one of this cluster's policies writes the series.
+      x-ashlar-audit: deleted backup series {series} in {repository}
+      x-ashlar-role: admin
+      x-ashlar-verbs: [backup delete]
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/BackupCleanup'}}}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/backup-repositories/{repository}/prune:
+    parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
+    post:
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/DryRun'
+      operationId: pruneBackupRepository
+      tags: [backups]
+      summary: Free space in a repository now.
+      description: >-
+        Applies the retention of this cluster's policies without its day of grace, and deletes the
+        objects that no backup needs.
+      x-ashlar-audit: pruned backup repository {repository}
+      x-ashlar-role: operator
+      x-ashlar-verbs: [backup prune]
+      responses:
+        '200': {description: The result, content: {application/json: {schema: {$ref: '#/components/schemas/BackupCleanup'}}}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/backup-repositories/{repository}/check:
     parameters: [{name: repository, in: path, required: true, description: Name of the repository, schema: {type: string}}]
@@ -3511,6 +3581,9 @@ components:
         endpoint: {type: [string, 'null']}
         region: {type: [string, 'null']}
         accessKeyId: {type: [string, 'null']}
+        credentialChain: {type: [boolean, 'null']}
+        virtualHost: {type: [boolean, 'null']}
+        isCreated: {type: [boolean, 'null'], description: 'Only in the response to a change: whether the location had no repository'}
     SetBackupRepository:
       type: object
       additionalProperties: false
@@ -3521,13 +3594,18 @@ components:
         accessKeyId: {type: [string, 'null']}
         secretAccessKey: {type: [string, 'null']}
         keySecret: {type: [string, 'null'], description: 'The contents of the key file'}
-        caCertificates: {type: [string, 'null'], description: 'The CA of the S3 server, in PEM format; the public CAs if absent'}
+        caCertificates: {type: [string, 'null'], description: 'The CA of the S3 server, in PEM format; the CAs that each node trusts if absent'}
+        secretSessionToken: {type: [string, 'null'], description: 'Of temporary credentials. Needs format version 3'}
+        credentialChain: {type: [boolean, 'null'], description: 'In place of an access key, each node finds credentials as the AWS SDK does. Needs format version 3'}
+        virtualHost: {type: [boolean, 'null'], description: 'Address the bucket as BUCKET.HOST of the endpoint. Needs format version 3'}
+        create: {type: [boolean, 'null'], description: 'Create an empty repository even if the cluster knows the name'}
     RepositoryCheck:
       type: object
       required: [node]
       properties:
         node: {type: integer}
         problem: {type: [string, 'null'], description: 'Absent if the node can read and write the repository'}
+        mayDelete: {type: [boolean, 'null'], description: 'If false, backups work and nothing is pruned'}
     VolumeBackup:
       type: object
       required: [id, policy, time, volumes]
@@ -3536,13 +3614,30 @@ components:
         policy: {type: string}
         time: {type: string, format: date-time, description: 'When its snapshots were taken'}
         volumes: {type: object, additionalProperties: {type: integer, format: int64}, description: 'Sizes in bytes, by name'}
-        isDamaged: {type: [boolean, 'null'], description: 'Absent unless one of this cluster''s policies writes its series'}
+        isDamaged: {type: [boolean, 'null'], description: 'Absent if no damage is known, and none of this cluster''s policies writes its series'}
+    BackupSeries:
+      type: object
+      required: [id, isActive, backups]
+      properties:
+        id: {type: string, description: 'The ids of its backups begin with the first eight digits'}
+        policy: {type: [string, 'null'], description: 'Absent if no manifest is readable'}
+        isActive: {type: boolean, description: 'Whether one of this cluster''s policies writes it'}
+        backups: {type: array, items: {$ref: '#/components/schemas/VolumeBackup'}}
+        problem: {type: [string, 'null'], description: 'Why backups may be missing from the list'}
+    BackupCleanup:
+      type: object
+      required: [isComplete, deleted, freedBytes, problems]
+      properties:
+        isComplete: {type: boolean, description: 'False if it continues after 10 s. Repeat the request on the same node, with a new idempotency key, to wait for it'}
+        deleted: {type: array, items: {type: string}, description: 'Ids of backups'}
+        freedBytes: {type: integer, format: int64, description: '0 in a dry run'}
+        problems: {type: array, items: {type: string}, description: 'Series that could not be pruned'}
     SetBackupPolicy:
       type: object
       additionalProperties: false
       properties:
         repository: {type: [string, 'null'], description: 'Required for a new policy. Any field that is absent stays as it is'}
-        volumes: {type: [array, 'null'], items: {type: string}, description: '1 to 256; required for a new policy'}
+        volumes: {type: [array, 'null'], items: {type: string}, description: 'Up to 256; a new policy needs these, labels or a project. Giving them makes the policy forget the volumes that it has lost'}
         everySeconds: {type: [integer, 'null'], format: int64, description: 'Whole minutes, up to 366 days; 0 for backups on request only. One day by default'}
         atSeconds: {type: [integer, 'null'], format: int64, description: 'Offset from the start of each period; periods are counted from midnight UTC'}
         keepLast: {type: [integer, 'null'], description: 'At least 1; 3 by default'}
@@ -3551,6 +3646,9 @@ components:
         keepMonthly: {type: [integer, 'null'], description: '6 by default'}
         bytesPerSecond: {type: [integer, 'null'], format: int64, description: 'Limits uploads and verification; 0, the default, for no limit'}
         verifySeconds: {type: [integer, 'null'], format: int64, description: 'The time between verifications; 0 for none. 30 days by default'}
+        labels: {type: [array, 'null'], items: {type: string}, description: 'Each KEY or KEY=VALUE; also selects the volumes that have all of them. Needs format version 3'}
+        project: {type: [string, 'null'], description: 'Also selects its volumes, or with labels those that match both; empty for none. Needs format version 3'}
+        forgetLost: {type: [boolean, 'null'], description: 'Stop reporting the backups that the repository has lost'}
     BackupPolicy:
       type: object
       required: [name, repository, volumes, everySeconds, atSeconds, keepLast, keepDaily, keepWeekly, keepMonthly, bytesPerSecond, verifySeconds, series, isRequested, isVerifying, damaged, repositoryBytes]
@@ -3574,8 +3672,14 @@ components:
         next: {type: [string, 'null'], format: date-time, description: 'When the next backup is due'}
         verified: {type: [string, 'null'], format: date-time, description: 'When the last verification ended'}
         error: {type: [string, 'null'], description: 'Why the last attempt failed; it is retried'}
-        damaged: {type: array, items: {type: string}, description: 'Ids of the retained backups that are known to be damaged'}
+        damaged: {type: array, items: {type: string}, description: 'Ids of the retained backups that are known to be damaged, and of those that the repository has lost'}
         repositoryBytes: {type: integer, format: int64, description: 'What its backups occupy'}
+        labels: {type: [array, 'null'], items: {type: string}}
+        project: {type: [string, 'null']}
+        selectedVolumes: {type: [array, 'null'], items: {type: string}, description: 'What labels and project add to `volumes` now'}
+        lostVolumes: {type: [array, 'null'], items: {type: string}, description: 'Deleted or replaced volumes, and those beyond the limit'}
+        unreadable: {type: [string, 'null'], description: 'What the newest backup lacks, because the cluster could not read it'}
+        isDeletionDenied: {type: [boolean, 'null'], description: 'Whether nothing is pruned, because the credentials may not delete'}
     BackupTask:
       type: object
       required: [kind, node, doneBytes, totalBytes, isFailed]
@@ -3622,6 +3726,7 @@ components:
         source: {type: string}
         job: {type: [integer, 'null'], format: int64}
         percent: {type: integer}
+        warning: {type: [string, 'null'], description: 'Only in the response to a restore: that the backup is damaged, or may not be the newest'}
     ChangeSnapshot:
       type: object
       additionalProperties: false

@@ -8,6 +8,9 @@ import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.state.BackupRepository;
 import io.ashlar.node.backup.Repositories;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -90,5 +93,51 @@ class BackupsApiTest extends ApiFixture {
             assertThat(failure(put(POLICY, "{" + wrong + "}"), 400).remedy())
                     .isNotEqualTo("correct the request");
         }
+    }
+
+    @Test
+    void aRepeatedAddWithAMistypedLocationCreatesNothing() throws IOException {
+        Path right = Files.createDirectory(directory.resolve("rack1"));
+        Path wrong = Files.createDirectory(directory.resolve("rakc1"));
+        String path = "/v1/backup-repositories/nas";
+        String body = "{'keySecret': '" + KEY + "', 'url': '%s'%s}";
+        assertThat(put(path, body.formatted(right, "")).status()).isEqualTo(200);
+        assertThat(failure(put(path, body.formatted(wrong, "")), 400).remedy())
+                .contains("--create");
+        assertThat(wrong).isEmptyDirectory();
+        assertThat(put(path, body.formatted(right, "")).status()).isEqualTo(200);
+        assertThat(put(path, body.formatted(wrong, ", 'create': true")).status()).isEqualTo(200);
+        assertThat(wrong).isNotEmptyDirectory();
+    }
+
+    @Test
+    void healthAndAMetricNameAVolumeThatItsPolicyHasLost() {
+        addRepository(Map.of(), KEY);
+        create("{\"name\": \"db\", \"size\": \"1MiB\"}");
+        create("{\"name\": \"logs\", \"size\": \"1MiB\"}");
+        put(POLICY, "{'repository': 'nas', 'volumes': ['db', 'logs']}");
+        send("DELETE", "/v1/volumes/db", "");
+        put(POLICY, "{'keepLast': 5}");
+        assertThat(text("/v1/health")).contains("backup policy nightly does not back up db");
+        assertThat(text("/metrics"))
+                .contains(
+                        "ashlar_volume_backup_lost_volume{policy=\"nightly\",volume=\"db\",reason=\"deleted\"} 1");
+        put(POLICY, "{'volumes': ['logs']}");
+        assertThat(text("/v1/health")).doesNotContain("VOLUME_NOT_BACKED_UP");
+    }
+
+    @Test
+    void aLabelSelectsAVolumeThatIsCreatedLater() {
+        addRepository(Map.of(), KEY);
+        assertThat(put(POLICY, "{'repository': 'nas', 'labels': ['tier=gold']}").status())
+                .isEqualTo(200);
+        assertThat(text("/v1/health")).contains("backup policy nightly has no volume");
+        create("{\"name\": \"db\", \"size\": \"1MiB\", \"labels\": {\"tier\": \"gold\"}}");
+        assertThat(text(POLICY)).containsPattern("selectedVolumes\\W+db");
+        assertThat(text("/v1/health")).doesNotContain("VOLUME_NOT_BACKED_UP");
+    }
+
+    private String text(String path) {
+        return new String(send("GET", path, "").body(), StandardCharsets.UTF_8);
     }
 }

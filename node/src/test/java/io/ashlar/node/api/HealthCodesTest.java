@@ -263,6 +263,19 @@ class HealthCodesTest extends ApiFixture {
             case VOLUME_BACKUP_OVERDUE -> backUp(Duration.ofHours(3).toMillis(), _ -> {});
             case VOLUME_BACKUP_DAMAGED ->
                     backUp(0, status -> status.damagedRuns = new TreeSet<>(List.of(1L)));
+            case VOLUME_BACKUP_LOST ->
+                    backUp(
+                            0,
+                            status ->
+                                    status.ledger =
+                                            status.ledger.withLost(
+                                                    new TreeSet<>(List.of("0000000a-1"))));
+            case VOLUME_NOT_BACKED_UP -> {
+                backUp(0, _ -> {});
+                change("DELETE", "/v1/volumes/db", "");
+                yield new Problem(
+                        "policy/hourly", () -> change("DELETE", "/v1/backup-policies/hourly", ""));
+            }
             case RESTORE_STALLED ->
                     local(
                             "volume/db",

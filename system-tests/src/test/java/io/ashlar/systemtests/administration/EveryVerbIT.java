@@ -102,6 +102,12 @@ final class EveryVerbIT {
         verbs.run("backup policy delete", "daily");
         assertThat(verbs.run("backup list", "nas")).hasSize(2);
         verbs.run("backup restore", "nas", "daily", "--as", "again", "--wait");
+        verbs.run("backup prune", "nas");
+        verbs.run(
+                "backup delete",
+                "nas",
+                verbs.run("backup list", "nas").path(0).path("id").asString());
+        assertThat(verbs.run("backup list", "nas")).hasSize(1);
         verbs.run("backup repository remove", "nas");
         Waiting.until(
                 "the policy's snapshot is deleted",

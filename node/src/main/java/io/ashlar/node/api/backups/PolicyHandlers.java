@@ -6,14 +6,18 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.VolumeRules;
 import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.BackupSelection;
 import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.BackupTask;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.node.api.ApiException;
 import io.ashlar.node.api.ApiResponse;
 import io.ashlar.node.api.ControlAccess;
 import io.ashlar.node.api.Routes;
 import io.ashlar.node.api.volumes.VolumeHandlers;
+import io.ashlar.node.backup.PolicyStatuses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +25,8 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Requests about backup policies. */
 public final class PolicyHandlers {
@@ -32,9 +38,6 @@ public final class PolicyHandlers {
                     new BackupPolicy.Keep(3, 7, 4, 6),
                     0,
                     Duration.ofDays(30).toSeconds());
-
-    /** A policy's worker changes its status too. */
-    private static final int ATTEMPTS = 5;
 
     private final ControlAccess control;
 
@@ -72,23 +75,18 @@ public final class PolicyHandlers {
 
     private BackupSchemas.BackupPolicy show(String name) {
         ControlState state = control.current();
-        return view(state, named(state, name));
-    }
-
-    private static BackupPolicy named(ControlState state, String name) {
-        BackupPolicy policy = state.backups().policies().get(name);
-        if (policy == null) {
-            throw ApiException.notFound(
-                    "there is no policy '" + name + "'", "list them with 'ashlar backup status'");
-        }
-        return policy;
+        return view(state, PolicyStatuses.named(state, name));
     }
 
     private BackupSchemas.BackupPolicy set(String name, BackupSchemas.SetBackupPolicy request) {
         ControlState state = control.current();
         BackupPolicy former = state.backups().policies().get(name);
-        if (former == null && (request.repository() == null || request.volumes() == null)) {
-            throw ApiException.invalid("a new policy needs a repository and volumes", "give both");
+        boolean hasVolumes =
+                request.volumes() != null || request.labels() != null || request.project() != null;
+        if (former == null && (request.repository() == null || !hasVolumes)) {
+            throw ApiException.invalid(
+                    "a new policy needs a repository and volumes",
+                    "give both; labels or a project can select the volumes");
         }
         TreeSet<VolumeId> volumes = new TreeSet<>();
         if (request.volumes() != null) {
@@ -103,6 +101,14 @@ public final class PolicyHandlers {
         control.submit(
                 new Command.SetBackupPolicy(
                         name, volumes, settings, UUID.randomUUID(), System.currentTimeMillis()));
+        if (Boolean.TRUE.equals(request.forgetLost())) {
+            PolicyStatuses.update(
+                    control,
+                    name,
+                    status ->
+                            status.with(
+                                    next -> next.ledger = next.ledger.withLost(new TreeSet<>())));
+        }
         return show(name);
     }
 
@@ -120,12 +126,29 @@ public final class PolicyHandlers {
                         Objects.requireNonNullElse(request.keepWeekly(), old.keep().weekly()),
                         Objects.requireNonNullElse(request.keepMonthly(), old.keep().monthly())),
                 Objects.requireNonNullElse(request.bytesPerSecond(), old.bytesPerSecond()),
-                Objects.requireNonNullElse(request.verifySeconds(), old.verifySeconds()));
+                Objects.requireNonNullElse(request.verifySeconds(), old.verifySeconds()),
+                changed(old.selection(), request));
+    }
+
+    /** Naming the volumes again makes the policy forget those that it has lost. */
+    private static BackupSelection changed(
+            BackupSelection old, BackupSchemas.SetBackupPolicy request) {
+        var selection =
+                BackupSelection.of(
+                        request.labels() == null
+                                ? old.labels()
+                                : request.labels().stream()
+                                        .map(label -> Objects.requireNonNullElse(label, ""))
+                                        .toList(),
+                        Objects.requireNonNullElse(request.project(), old.project()));
+        return request.volumes() == null
+                ? selection.withNames(old.deletedNames(), old.formerNames())
+                : selection;
     }
 
     private BackupSchemas.BackupPolicy run(String name) {
         ControlState state = control.current();
-        if (named(state, name).availableVolumes(state).isEmpty()) {
+        if (PolicyStatuses.named(state, name).availableVolumes(state).isEmpty()) {
             throw new ApiException(
                     409,
                     "in_use",
@@ -138,7 +161,7 @@ public final class PolicyHandlers {
     }
 
     private BackupSchemas.BackupPolicy verify(String name) {
-        if (named(control.current(), name).status().last().isEmpty()) {
+        if (PolicyStatuses.named(control.current(), name).status().last().isEmpty()) {
             throw ApiException.notFound(
                     "policy " + name + " has no backup yet",
                     "run 'ashlar backup run " + name + "'");
@@ -148,30 +171,24 @@ public final class PolicyHandlers {
 
     /** Also retries a failed task at once. */
     private BackupSchemas.BackupPolicy request(String name, Consumer<BackupStatus.Draft> change) {
-        for (int attempt = 1; ; attempt++) {
-            BackupPolicy policy = named(control.current(), name);
-            BackupStatus status =
-                    policy.status()
-                            .with(
-                                    change.andThen(next -> {
-                                        next.task = next.task.map(BackupTask::withoutFailures);
-                                        next.error = "";
-                                    }));
-            try {
-                control.submit(new Command.SetBackupStatus(name, policy.revision(), status));
-                return show(name);
-            } catch (ApiException e) {
-                if (!e.failure().code().equals("stale") || attempt == ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+        PolicyStatuses.update(
+                control,
+                name,
+                status ->
+                        status.with(
+                                change.andThen(next -> {
+                                    next.task = next.task.map(BackupTask::withoutFailures);
+                                    next.error = "";
+                                })));
+        return show(name);
     }
 
     private static BackupSchemas.BackupPolicy view(ControlState state, BackupPolicy policy) {
         BackupPolicy.Settings settings = policy.settings();
         BackupPolicy.Keep keep = settings.keep();
         BackupStatus status = policy.status();
+        BackupSelection selection = settings.selection();
+        BackupStatus.Ledger ledger = status.ledger();
         long verified = status.verification().doneMillis();
         return new BackupSchemas.BackupPolicy(
                 policy.name(),
@@ -212,8 +229,27 @@ public final class PolicyHandlers {
                                         + settings.everySeconds() * 1000),
                 verified == 0 ? null : time(verified),
                 status.error().isEmpty() ? null : status.error(),
-                status.damagedRuns().stream().map(run -> Backup.id(status.series(), run)).toList(),
-                status.repositoryBytes());
+                Stream.concat(
+                                ledger.lostBackups().stream(),
+                                status.damagedRuns().stream()
+                                        .map(run -> Backup.id(status.series(), run)))
+                        .toList(),
+                status.repositoryBytes(),
+                orNull(selection.labels().stream()),
+                selection.project().isEmpty() ? null : selection.project(),
+                orNull(
+                        policy.members(state).stream()
+                                .limit(Limits.VOLUMES_PER_BACKUP_MAX)
+                                .filter(volume -> !policy.volumes().contains(volume.id()))
+                                .map(VolumeRecord::name)),
+                orNull(policy.lostVolumes(state).keySet().stream()),
+                ledger.unreadable().isEmpty() ? null : ledger.unreadable(),
+                ledger.isDeletionDenied() ? true : null);
+    }
+
+    private static @Nullable List<String> orNull(Stream<String> texts) {
+        List<String> all = texts.toList();
+        return all.isEmpty() ? null : all;
     }
 
     static String time(long millis) {

@@ -4,6 +4,7 @@ import io.ashlar.api.BackupSchemas;
 import io.ashlar.backup.Futures;
 import io.ashlar.backup.Repository;
 import io.ashlar.backup.format.RepositoryKey;
+import io.ashlar.backup.store.ObjectStore;
 import io.ashlar.backup.store.StorageException;
 import io.ashlar.backup.store.StoreLocation;
 import io.ashlar.common.Secret;
@@ -11,7 +12,6 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.ControlStateMachine;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.state.BackupRepository;
-import io.ashlar.metadata.state.BackupStatus;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.node.api.ApiException;
@@ -26,12 +26,9 @@ import io.ashlar.node.api.local.LocalNode;
 import io.ashlar.node.backup.Repositories;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -47,6 +44,7 @@ public final class RepositoryHandlers {
     private final Peers peers;
     private final KeyHandlers keys;
     private final Repositories repositories;
+    private final ContentHandlers contents;
 
     public RepositoryHandlers(
             ControlAccess control,
@@ -59,6 +57,7 @@ public final class RepositoryHandlers {
         this.peers = peers;
         this.keys = keys;
         this.repositories = repositories;
+        this.contents = new ContentHandlers(control, repositories);
     }
 
     public void addRoutes(Routes routes) {
@@ -79,9 +78,7 @@ public final class RepositoryHandlers {
                     control.submit(new Command.DeleteBackupRepository(p.get("repository")));
                     return ApiResponse.empty();
                 });
-        routes.get(
-                one + "/backups",
-                StorageErrors.handled((r, p) -> ApiResponse.ok(backups(p.get("repository")))));
+        contents.addRoutes(routes, one);
         routes.get(
                 one + "/check",
                 StorageErrors.handled((r, p) -> ApiResponse.ok(checkAll(p.get("repository")))));
@@ -92,24 +89,28 @@ public final class RepositoryHandlers {
 
     private List<BackupSchemas.BackupRepository> list() {
         return control.current().backups().repositories().values().stream()
-                .map(RepositoryHandlers::view)
+                .map(repository -> view(repository, null))
                 .toList();
     }
 
-    private static BackupSchemas.BackupRepository view(BackupRepository repository) {
+    private static BackupSchemas.BackupRepository view(
+            BackupRepository repository, @Nullable Boolean isCreated) {
         return new BackupSchemas.BackupRepository(
                 repository.name(),
                 repository.url(),
                 orNull(repository.endpoint()),
                 orNull(repository.region()),
-                orNull(repository.accessKeyId()));
+                orNull(repository.accessKeyId()),
+                repository.options().usesCredentialChain() ? true : null,
+                repository.options().usesVirtualHost() ? true : null,
+                isCreated);
     }
 
     private static @Nullable String orNull(String text) {
         return text.isEmpty() ? null : text;
     }
 
-    /** Opens the repository first, and creates it if its location has none. */
+    /** Opens the repository first. Only a new name, or an explicit request, creates one. */
     private BackupSchemas.BackupRepository set(
             String name, BackupSchemas.SetBackupRepository request) {
         Repositories.Access access = access(request);
@@ -135,16 +136,33 @@ public final class RepositoryHandlers {
                 instanceof Outcome.Rejected rejected) {
             throw ApiException.of(rejected);
         }
-        if (!ChangeRequest.isCurrentDryRun()) {
-            repositories.call(
-                    repository.url(),
-                    () -> {
-                        Repository.openOrCreate(access.location().open(), access.key()).close();
-                        return name;
-                    });
-        }
+        boolean mayCreate = former == null || Boolean.TRUE.equals(request.create());
+        Boolean isCreated =
+                ChangeRequest.isCurrentDryRun()
+                        ? null
+                        : repositories.call(repository.url(), () -> open(name, access, mayCreate));
         control.submit(command);
-        return view(repository);
+        return view(repository, isCreated);
+    }
+
+    /** Returns whether it has created the repository. */
+    private static boolean open(String name, Repositories.Access access, boolean mayCreate) {
+        ObjectStore store = access.location().open();
+        try (store) {
+            if (!mayCreate && !Repository.existsIn(store)) {
+                throw StorageException.invalid(
+                        "repository "
+                                + name
+                                + " exists, but "
+                                + access.location().url()
+                                + " has no repository",
+                        "correct the URL or mount its file system, or add --create for a new, empty one");
+            }
+        }
+        try (Repository repository =
+                Repository.openOrCreate(access.location().open(), access.key())) {
+            return repository.isNew();
+        }
     }
 
     private static Repositories.Access access(BackupSchemas.SetBackupRepository request) {
@@ -167,28 +185,14 @@ public final class RepositoryHandlers {
                         Objects.requireNonNullElse(request.region(), ""),
                         Objects.requireNonNullElse(request.accessKeyId(), ""),
                         Secret.of(secret),
-                        Objects.requireNonNullElse(request.caCertificates(), ""));
+                        Objects.requireNonNullElse(request.caCertificates(), ""),
+                        new StoreLocation.Options(
+                                Secret.of(
+                                        Objects.requireNonNullElse(
+                                                request.secretSessionToken(), "")),
+                                Boolean.TRUE.equals(request.credentialChain()),
+                                Boolean.TRUE.equals(request.virtualHost())));
         return new Repositories.Access(location, key);
-    }
-
-    private List<BackupSchemas.VolumeBackup> backups(String name) {
-        ControlState state = control.current();
-        Map<UUID, BackupStatus> own = new HashMap<>();
-        state.backups()
-                .policies()
-                .values()
-                .forEach(policy -> own.put(policy.status().series(), policy.status()));
-        return repositories.with(Repositories.named(state, name), Repository::backups).stream()
-                .map(backup -> {
-                    BackupStatus status = own.get(backup.series());
-                    return new BackupSchemas.VolumeBackup(
-                            backup.id(),
-                            backup.policy(),
-                            PolicyHandlers.time(backup.millis()),
-                            backup.volumes(),
-                            status == null ? null : status.damagedRuns().contains(backup.run()));
-                })
-                .toList();
     }
 
     private List<BackupSchemas.RepositoryCheck> checkAll(String name) {
@@ -215,7 +219,7 @@ public final class RepositoryHandlers {
             return Json.PEERS.readValue(
                     peers.download(node, path, CHECK_TIMEOUT), BackupSchemas.RepositoryCheck.class);
         } catch (ApiException e) {
-            return new BackupSchemas.RepositoryCheck(node.id().value(), e.getMessage());
+            return new BackupSchemas.RepositoryCheck(node.id().value(), e.getMessage(), null);
         }
     }
 
@@ -224,12 +228,11 @@ public final class RepositoryHandlers {
         try {
             return repositories.with(
                     Repositories.named(control.current(), name),
-                    repository -> {
-                        repository.checkWritable(UUID.randomUUID());
-                        return new BackupSchemas.RepositoryCheck(node, null);
-                    });
+                    repository ->
+                            new BackupSchemas.RepositoryCheck(
+                                    node, null, repository.checkWritable(node)));
         } catch (StorageException e) {
-            return new BackupSchemas.RepositoryCheck(node, e.getMessage());
+            return new BackupSchemas.RepositoryCheck(node, e.getMessage(), null);
         }
     }
 }

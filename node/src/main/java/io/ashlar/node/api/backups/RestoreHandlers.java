@@ -3,6 +3,7 @@ package io.ashlar.node.api.backups;
 import io.ashlar.api.BackupSchemas;
 import io.ashlar.api.VolumeSchemas;
 import io.ashlar.backup.Backup;
+import io.ashlar.backup.Catalog;
 import io.ashlar.backup.Series;
 import io.ashlar.backup.format.Manifest;
 import io.ashlar.backup.nbd.NbdAddress;
@@ -11,7 +12,10 @@ import io.ashlar.common.Sizes;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.VolumeRules;
+import io.ashlar.metadata.state.BackupPolicy;
 import io.ashlar.metadata.state.BackupRepository;
+import io.ashlar.metadata.state.BackupStatus;
+import io.ashlar.metadata.state.BackupTask;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.JobKind;
@@ -35,6 +39,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Requests that create a volume with an external base. */
@@ -73,12 +78,13 @@ public final class RestoreHandlers {
         ControlState state = control.current();
         return state.backups().bases().entrySet().stream()
                 .filter(each -> !VolumeRules.present(state, each.getKey()).isTrashed())
-                .map(each -> view(state, each.getKey(), each.getValue()))
+                .map(each -> view(state, each.getKey(), each.getValue(), null))
                 .sorted(Comparator.comparing(BackupSchemas.Fill::volume))
                 .toList();
     }
 
-    private static BackupSchemas.Fill view(ControlState state, VolumeId id, ExternalBase base) {
+    private static BackupSchemas.Fill view(
+            ControlState state, VolumeId id, ExternalBase base, @Nullable String warning) {
         VolumeRecord volume = VolumeRules.present(state, id);
         Optional<JobRecord> job =
                 state.jobs().all().values().stream()
@@ -100,16 +106,19 @@ public final class RestoreHandlers {
                 volume.bytes(),
                 source,
                 job.map(JobRecord::id).orElse(null),
-                job.map(each -> (int) (100 * each.done() / Math.max(1, each.total()))).orElse(0));
+                job.map(each -> (int) (100 * each.done() / Math.max(1, each.total()))).orElse(0),
+                warning);
     }
 
-    private record Found(Backup backup, List<Manifest.Settings> volumes) {}
+    private record Found(
+            Backup backup, List<Manifest.Settings> volumes, @Nullable String warning) {}
 
     /** Creates no volume if one of the names is taken. */
     private List<BackupSchemas.Fill> restore(BackupSchemas.RestoreBackup request) {
         String repository = StorageErrors.required(request.repository(), "repository");
         ControlState state = control.current();
         Found found = find(Repositories.named(state, repository), request);
+        checkIsNewest(state, request, found.backup());
         if (request.name() != null && (found.volumes().size() > 1 || request.suffix() != null)) {
             throw ApiException.invalid(
                     "a new name is for a single volume",
@@ -134,7 +143,46 @@ public final class RestoreHandlers {
             }
             creations.add(() -> command(volume, base));
         }
-        return creations.stream().map(Supplier::get).map(this::create).toList();
+        return creations.stream()
+                .map(Supplier::get)
+                .map(command -> create(command, found.warning()))
+                .toList();
+    }
+
+    /** A repository that has lost a policy's newest backup without a trace offers an older one. */
+    private static void checkIsNewest(
+            ControlState state, BackupSchemas.RestoreBackup request, Backup found) {
+        BackupPolicy policy = state.backups().policies().get(String.valueOf(request.backup()));
+        if (policy == null || !policy.settings().repository().equals(request.repository())) {
+            return;
+        }
+        BackupStatus status = policy.status();
+        boolean isPublished =
+                status.task()
+                        .filter(task -> task.kind() == BackupTask.Kind.PRUNE && !task.isFailed())
+                        .isEmpty();
+        Stream<String> known =
+                Stream.concat(
+                        status.ledger().lostBackups().stream(),
+                        status
+                                .last()
+                                .filter(_ -> isPublished)
+                                .map(last -> Backup.id(status.series(), last.number()))
+                                .stream());
+        known.filter(each ->
+                        Backup.Id.parse(each)
+                                .filter(id ->
+                                        id.series().equals(Backup.id(found.series()))
+                                                && id.run() > found.run())
+                                .isPresent())
+                .findFirst()
+                .ifPresent(newer -> {
+                    throw new ApiException(
+                            409,
+                            "backup_damaged",
+                            "the repository lacks backup " + newer + " of policy " + policy.name(),
+                            "to restore the newest that it has, give the id " + found.id());
+                });
     }
 
     private Found find(BackupRepository source, BackupSchemas.RestoreBackup request) {
@@ -143,7 +191,9 @@ public final class RestoreHandlers {
         return repositories.with(
                 source,
                 repository -> {
-                    Backup backup = repository.find(wanted);
+                    Catalog.Found found =
+                            repository.catalog().find(wanted, Repositories.PATIENCE, !isDryRun);
+                    Backup backup = found.backup();
                     Set<String> names =
                             request.volumes() == null || request.volumes().isEmpty()
                                     ? backup.volumes().keySet()
@@ -156,10 +206,17 @@ public final class RestoreHandlers {
                     }
                     return new Found(
                             backup,
-                            series.manifest(backup.run()).volumes().stream()
+                            series.history().manifest(backup.run()).volumes().stream()
                                     .map(Manifest.Volume::settings)
                                     .filter(each -> names.contains(each.name()))
-                                    .toList());
+                                    .toList(),
+                            found.warning()
+                                    .orElse(
+                                            backup.isDamaged()
+                                                    ? "backup "
+                                                            + backup.id()
+                                                            + " is damaged, so a part of it may be unreadable"
+                                                    : null));
                 });
     }
 
@@ -206,15 +263,16 @@ public final class RestoreHandlers {
                                 null,
                                 null,
                                 null),
-                        new ExternalBase.OfNbd(url, bytes)));
+                        new ExternalBase.OfNbd(url, bytes)),
+                null);
     }
 
     private Command.CreateWithBase command(VolumeSchemas.CreateVolume volume, ExternalBase base) {
         return new Command.CreateWithBase(volumes.creation(volume), base, stamps.now());
     }
 
-    private BackupSchemas.Fill create(Command.CreateWithBase command) {
+    private BackupSchemas.Fill create(Command.CreateWithBase command, @Nullable String warning) {
         VolumeId id = new VolumeId(control.submit(command).value());
-        return view(control.current(), id, command.base());
+        return view(control.current(), id, command.base(), warning);
     }
 }

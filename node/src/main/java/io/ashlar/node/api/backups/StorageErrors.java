@@ -18,7 +18,8 @@ final class StorageErrors {
                     case MISSING -> ApiException.of(404, "not_found", e.getMessage());
                     case INVALID -> ApiException.of(400, "invalid", e.getMessage());
                     case DAMAGED -> ApiException.of(409, "backup_damaged", e.getMessage());
-                    case UNAVAILABLE -> ApiException.of(409, "source_unavailable", e.getMessage());
+                    case UNAVAILABLE, UNREADABLE, UNDELETABLE ->
+                            ApiException.of(409, "source_unavailable", e.getMessage());
                 };
             }
         };

@@ -93,7 +93,7 @@ public final class HealthHandlers {
                 (ProjectContext.project().isEmpty()
                                 ? local.metrics()
                                         + ClusterMetrics.of(cluster.survey(state))
-                                        + BackupMetrics.of(state.backups())
+                                        + BackupMetrics.of(state)
                                         + MirrorMetrics.of(
                                                 state.mirrors(), System.currentTimeMillis())
                                 : VolumeMetrics.of(state.volumes(), local.moves().statistics()))
