@@ -27,21 +27,31 @@ public final class ControlStateMachine {
      * @param index its log index; commands of one log entry share it, so it may equal the state's
      */
     public static Result apply(ControlState state, long index, Command command) {
+        return apply(new Step(state, index), command);
+    }
+
+    /** Applies a command as a part of the one that {@code step} belongs to. */
+    static Result nested(Step step, Command command) {
+        return apply(step.forNestedCommand(), command);
+    }
+
+    private static Result apply(Step step, Command command) {
+        ControlState state = step.state();
+        long index = step.index();
         Check.invariant(
                 index >= state.index(), "command at %s after state at %s", index, state.index());
         Optional<Outcome.Rejected> tooNew = UpgradeRules.refusal(state, index, command);
         if (tooNew.isPresent()) {
             return new Result(state.at(index), tooNew.get());
         }
-        Step step = new Step(state, index);
         Result result = dispatch(step, command);
         // The change within a request has been checked already.
-        return command instanceof Command.Administer ? result : Constraints.enforce(step, result);
+        return command instanceof Command.Administer
+                ? result
+                : Constraints.enforce(step, command, result);
     }
 
     private static Result dispatch(Step step, Command command) {
-        ControlState state = step.state();
-        long index = step.index();
         return switch (command) {
             case Command.InitializeCluster c -> NodeRules.initialize(step, c);
             case Command.RegisterNode c -> NodeRules.register(step, c);
@@ -79,9 +89,9 @@ public final class ControlStateMachine {
             case Command.CreateEncryptedVolume(var volume, var key) ->
                     VolumeRules.create(step, volume, Optional.of(key));
             case Command.CreateReplicatedVolume(var volume) ->
-                    VolumeRules.replicated(step, apply(state, index, volume));
+                    VolumeRules.replicated(step, nested(step, volume));
             case Command.CreateForEveryHost(var volume) ->
-                    HostRules.mapCreatedToEvery(step, apply(state, index, volume));
+                    HostRules.mapCreatedToEvery(step, nested(step, volume));
             case Command.ResealVolumeKey c -> VolumeRules.resealKey(step, c);
             case Command.DeleteVolume c -> VolumeRules.delete(step, c);
             case Command.GrowVolume c -> VolumeRules.grow(step, c);

@@ -4,12 +4,12 @@ import io.ashlar.common.Secret;
 import io.ashlar.common.crypt.CopyPointKey;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
-import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.CopyPointRecord;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTotals.Sum;
 
 /** Commands about the snapshots behind tokens (ADR 15). */
 final class CopyPointRules {
@@ -34,7 +34,7 @@ final class CopyPointRules {
                     Reason.INVALID, "a key of " + key.length() + " bytes; make another");
         }
         if (volume.layers().copyPoints().size() >= Limits.COPY_POINTS_PER_VOLUME_MAX
-                || count(step.state()) >= Limits.COPY_POINTS_MAX) {
+                || step.state().volumeTable().total(Sum.COPY_POINTS) >= Limits.COPY_POINTS_MAX) {
             return step.rejected(
                     Reason.INVALID,
                     "volume "
@@ -45,14 +45,6 @@ final class CopyPointRules {
         long layer = volume.layers().newest();
         VolumeLayers frozen = volume.layers().frozenForCopies(volume.bytes(), command.key());
         return step.applied(step.state().withVolume(volume.with(frozen)), layer);
-    }
-
-    private static int count(ControlState state) {
-        int count = 0;
-        for (VolumeRecord each : state.volumes().values()) {
-            count += each.layers().copyPoints().size();
-        }
-        return count;
     }
 
     /** A copy point first becomes unreadable and is removed by a second command. Idempotent. */

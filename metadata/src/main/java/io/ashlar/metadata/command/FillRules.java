@@ -8,10 +8,14 @@ import io.ashlar.metadata.state.BackupBook;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
 import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Volumes with an external base (docs/protocol.md, "External bases"). */
@@ -36,7 +40,7 @@ final class FillRules {
         if (refusal != null) {
             return refusal;
         }
-        Result created = ControlStateMachine.apply(step.state(), step.index(), command.creation());
+        Result created = ControlStateMachine.nested(step, command.creation());
         if (created.outcome() instanceof Outcome.Rejected) {
             return created;
         }
@@ -70,6 +74,16 @@ final class FillRules {
 
     /** Refuses what would freeze, hide or move the layers of a volume that still has its base. */
     static @Nullable Result refusal(Step step, ControlState after) {
+        if (after.backups().bases().isEmpty()) {
+            return null;
+        }
+        Set<VolumeId> moving =
+                after.jobs()
+                        .open()
+                        .map(JobRecord::kind)
+                        .filter(JobKind.MovePool.class::isInstance)
+                        .flatMap(kind -> ProjectView.volumeOf(kind).stream())
+                        .collect(Collectors.toSet());
         for (var base : after.backups().bases().entrySet()) {
             VolumeId id = base.getKey();
             VolumeRecord former = step.state().volumes().get(id);
@@ -78,11 +92,7 @@ final class FillRules {
                     && (now.layer() != former.layer()
                             || now.bytes() < former.bytes()
                             || after.imports().running().containsKey(id)
-                            || JobRules.isOpen(
-                                    after,
-                                    kind ->
-                                            kind instanceof JobKind.MovePool move
-                                                    && move.volume().equals(id)))) {
+                            || moving.contains(id))) {
                 return step.rejected(
                         Reason.IN_USE,
                         "volume "

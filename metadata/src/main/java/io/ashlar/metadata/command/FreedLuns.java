@@ -1,15 +1,18 @@
 package io.ashlar.metadata.command;
 
+import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.HostGroup;
 import io.ashlar.metadata.state.Limits;
-import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.SortedMaps;
+import io.ashlar.metadata.state.VolumeRecord;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Tracks the LUNs that hosts have lost. A host may keep a stale device for such a LUN, through
@@ -20,35 +23,42 @@ final class FreedLuns {
 
     private FreedLuns() {}
 
-    /** Returns {@code after} with the LUNs that were lost since {@code before}. */
-    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same instance
-    static ControlState recorded(ControlState before, ControlState after) {
-        SortedMap<String, List<Integer>> known = after.mappingBook().freedLuns();
-        var freed = new TreeMap<>(known);
-        before.mappings()
-                .forEach((host, former) -> {
-                    SortedMap<Integer, Mapping> present = HostRules.ofHost(after, host);
-                    if (present != former) {
-                        former.keySet().stream()
-                                .filter(lun -> !present.containsKey(lun))
-                                .forEach(lun -> add(freed, host, lun));
-                    }
-                });
-        BitSet lost = HostRules.takenByAnyHost(before);
-        lost.andNot(HostRules.takenByAnyHost(after));
-        lost.stream().forEach(lun -> add(freed, EVERY_HOST, lun));
-        freed.keySet()
-                .removeIf(host -> !host.equals(EVERY_HOST) && !after.hosts().containsKey(host));
-        return freed.equals(known)
-                ? after
-                : after.withMappingBook(after.mappingBook().withFreedLuns(freed));
+    /** Returns {@code after} with the LUNs that were lost in the change. */
+    static ControlState recorded(StateChange change, ControlState after) {
+        ControlState before = change.before();
+        SortedMap<String, List<Integer>> freed = after.mappingBook().freedLuns();
+        for (String host : change.remappedHosts()) {
+            for (Integer lun : HostRules.ofHost(before, host).keySet()) {
+                if (!HostRules.ofHost(after, host).containsKey(lun)) {
+                    freed = with(freed, host, lun);
+                }
+            }
+        }
+        SortedSet<Integer> lost = new TreeSet<>();
+        for (VolumeId id : change.volumes()) {
+            VolumeRecord former = before.volumes().get(id);
+            if (former != null
+                    && former.anyHostLun() >= 0
+                    && HostRules.ofAnyHost(after, former.anyHostLun()) == null) {
+                lost.add(former.anyHostLun());
+            }
+        }
+        for (Integer lun : lost) {
+            freed = with(freed, EVERY_HOST, lun);
+        }
+        for (String host : StateChange.deletedHosts(before, after)) {
+            freed = SortedMaps.without(freed, host);
+        }
+        return after.withMappingBook(after.mappingBook().withFreedLuns(freed));
     }
 
-    private static void add(SortedMap<String, List<Integer>> freed, String host, Integer lun) {
+    private static SortedMap<String, List<Integer>> with(
+            SortedMap<String, List<Integer>> freed, String host, Integer lun) {
         List<Integer> luns = new ArrayList<>(freed.getOrDefault(host, List.of()));
         luns.remove(lun);
         luns.add(lun);
-        freed.put(
+        return SortedMaps.with(
+                freed,
                 host,
                 List.copyOf(
                         luns.subList(

@@ -236,12 +236,13 @@ final class HostGroupRules {
 
     /** Removes a deleted volume, which no host maps any more, from all groups. */
     static ControlState without(ControlState state, VolumeId volume) {
-        TreeMap<String, HostGroup> groups = new TreeMap<>(state.hostGroups());
-        groups.replaceAll((name, group) -> {
+        ControlState next = state;
+        for (HostGroup group : state.hostGroupsWith(volume)) {
             TreeMap<Integer, VolumeId> left = new TreeMap<>(group.volumes());
-            return left.values().removeIf(volume::equals) ? withVolumes(group, left) : group;
-        });
-        return state.withHostGroups(groups, Map.of());
+            left.values().removeIf(volume::equals);
+            next = with(next, withVolumes(group, left), Map.of());
+        }
+        return next;
     }
 
     /** Why a group cannot have the volume under that LUN, or null if it can. */

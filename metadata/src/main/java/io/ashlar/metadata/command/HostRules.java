@@ -11,9 +11,10 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.VolumeRecord;
-import io.ashlar.metadata.state.VolumeTraits;
+import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -317,17 +318,13 @@ final class HostRules {
 
     /** Describes one of a volume's mappings; null if it has none. */
     private static @Nullable String mappedTo(ControlState state, VolumeId volume) {
-        for (HostGroup group : state.hostGroups().values()) {
-            if (group.volumes().containsValue(volume)) {
-                return "host group " + group.name() + " sees " + state.nameOf(volume);
-            }
-        }
-        return state.mappings().values().stream()
-                .flatMap(ofHost -> ofHost.values().stream())
-                .filter(mapping -> mapping.volume().equals(volume))
-                .findFirst()
-                .map(mapping -> sees(state, mapping))
-                .orElse(null);
+        List<HostGroup> groups = state.hostGroupsWith(volume);
+        return groups.isEmpty()
+                ? MappingRules.mappingsOf(state, volume)
+                        .findFirst()
+                        .map(mapping -> sees(state, mapping))
+                        .orElse(null)
+                : "host group " + groups.getFirst().name() + " sees " + state.nameOf(volume);
     }
 
     private static int lowestFreeForAny(ControlState state) {
@@ -396,10 +393,7 @@ final class HostRules {
      */
     static int countOfMappings(ControlState state) {
         int ofHosts = state.mappings().values().stream().mapToInt(SortedMap::size).sum();
-        int kept = 0;
-        for (VolumeRecord volume : state.volumes().values()) {
-            kept += volume.traits().trashed().map(VolumeTraits.Trashed::mappings).orElse(0);
-        }
+        int kept = (int) state.volumeTable().total(Sum.KEPT_MAPPINGS);
         return ofHosts
                 + kept
                 + state.hostGroups().values().stream().mapToInt(g -> g.volumes().size()).sum();
@@ -429,13 +423,7 @@ final class HostRules {
     }
 
     static BitSet takenByAnyHost(ControlState state) {
-        BitSet taken = new BitSet();
-        for (VolumeRecord volume : state.volumes().values()) {
-            if (volume.anyHostLun() >= 0) {
-                taken.set(volume.anyHostLun());
-            }
-        }
-        return taken;
+        return state.volumeTable().anyHostLuns();
     }
 
     private static int lowestFree(ControlState state, SortedMap<Integer, Mapping> mappings) {
@@ -445,12 +433,7 @@ final class HostRules {
     }
 
     static @Nullable VolumeRecord ofAnyHost(ControlState state, int lun) {
-        for (VolumeRecord volume : state.volumes().values()) {
-            if (volume.anyHostLun() == lun) {
-                return volume;
-            }
-        }
-        return null;
+        return state.volumeTable().withAnyHostLun(lun).orElse(null);
     }
 
     static SortedMap<Integer, Mapping> ofHost(ControlState state, String host) {

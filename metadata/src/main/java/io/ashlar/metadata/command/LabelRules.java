@@ -53,7 +53,7 @@ final class LabelRules {
 
     /** Applies the creation and the labels, or neither. */
     static Result create(Step step, Command.CreateLabeled command) {
-        Result created = ControlStateMachine.apply(step.state(), step.index(), command.creation());
+        Result created = ControlStateMachine.nested(step, command.creation());
         if (!(created.outcome() instanceof Outcome.Applied applied)) {
             return created;
         }

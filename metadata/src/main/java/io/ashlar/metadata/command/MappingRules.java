@@ -9,14 +9,14 @@ import io.ashlar.metadata.state.Mapping;
 import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.MappingMode;
 import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.SortedMaps;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
 import java.util.Collections;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The modes of mappings, the fencing of hosts, and changes that must not unmap anything. */
@@ -87,74 +87,64 @@ final class MappingRules {
 
     static Result keepMappings(Step step, Command.KeepMappings command) {
         ControlState state = step.state();
-        Result result = ControlStateMachine.apply(state, step.index(), command.change());
-        SortedMap<VolumeId, SortedSet<MappingTarget>> lost = new TreeMap<>();
-        forEachMapping(
-                state,
-                (volume, target) -> lost.computeIfAbsent(volume, _ -> new TreeSet<>()).add(target));
-        forEachMapping(
-                result.state(),
-                (volume, target) -> lost.getOrDefault(volume, new TreeSet<>()).remove(target));
-        lost.values().removeIf(SortedSet::isEmpty);
-        return lost.isEmpty()
-                ? result
-                : step.rejected(
+        Result result = ControlStateMachine.nested(step, command.change());
+        for (VolumeId volume : new StateChange(state, result.state()).remapped()) {
+            SortedSet<MappingTarget> lost = targetsOf(state, volume);
+            lost.removeAll(targetsOf(result.state(), volume));
+            if (!lost.isEmpty()) {
+                return step.rejected(
                         Reason.IN_USE,
-                        state.nameOf(lost.firstKey())
+                        state.nameOf(volume)
                                 + " is mapped to "
-                                + lost.firstEntry().getValue().getFirst()
+                                + lost.getFirst()
                                 + "; unmap it first");
+            }
+        }
+        return result;
     }
 
     static SortedSet<MappingTarget> targetsOf(ControlState state, VolumeId volume) {
         SortedSet<MappingTarget> targets = new TreeSet<>();
-        forEachMapping(
-                state,
-                (mapped, target) -> {
-                    if (mapped.equals(volume)) {
-                        targets.add(target);
-                    }
-                });
+        ownMappingsOf(state, volume)
+                .forEach(mapping -> targets.add(MappingTarget.host(mapping.host())));
+        state.hostGroupsWith(volume)
+                .forEach(group -> targets.add(MappingTarget.group(group.name())));
+        VolumeRecord record = state.volumes().get(volume);
+        if (record != null && record.anyHostLun() >= 0) {
+            targets.add(MappingTarget.ANY_HOST);
+        }
         return targets;
     }
 
-    static void forEachMapping(ControlState state, BiConsumer<VolumeId, MappingTarget> action) {
-        for (SortedMap<Integer, Mapping> ofHost : state.mappings().values()) {
-            for (Mapping mapping : ofHost.values()) {
-                if (mapping.group().isEmpty()) {
-                    action.accept(mapping.volume(), MappingTarget.host(mapping.host()));
-                }
-            }
-        }
-        for (HostGroup group : state.hostGroups().values()) {
-            group.volumes()
-                    .values()
-                    .forEach(volume -> action.accept(volume, MappingTarget.group(group.name())));
-        }
-        for (VolumeRecord volume : state.volumes().values()) {
-            if (volume.anyHostLun() >= 0) {
-                action.accept(volume.id(), MappingTarget.ANY_HOST);
-            }
-        }
+    /** A volume's mappings to hosts, by host, including those through groups. */
+    static Stream<Mapping> mappingsOf(ControlState state, VolumeId volume) {
+        return state.hostsWith(volume).stream()
+                .flatMap(host -> HostRules.ofHost(state, host).values().stream())
+                .filter(mapping -> mapping.volume().equals(volume));
+    }
+
+    /** Those that do not come from a group. */
+    static Stream<Mapping> ownMappingsOf(ControlState state, VolumeId volume) {
+        return mappingsOf(state, volume).filter(mapping -> mapping.group().isEmpty());
     }
 
     /** Drops the modes of mappings, and the fences of hosts, that no longer exist. */
-    static ControlState tidied(ControlState state) {
+    static ControlState tidied(StateChange change) {
+        ControlState state = change.after();
         MappingBook book = state.mappingBook();
-        var modes = new TreeMap<>(book.modes());
-        modes.replaceAll((volume, entries) -> {
-            var left = new TreeMap<>(entries);
-            return left.entrySet()
-                            .removeIf(each ->
-                                    !exists(state, volume, each.getKey(), each.getValue().lun()))
-                    ? Collections.unmodifiableSortedMap(left)
-                    : entries;
-        });
-        modes.values().removeIf(SortedMap::isEmpty);
-        var fenced = new TreeSet<>(book.fencedHosts());
-        fenced.retainAll(state.hosts().keySet());
-        MappingBook tidy = book.withModes(modes).withFencedHosts(fenced);
-        return tidy.equals(book) ? state : state.withMappingBook(tidy);
+        for (VolumeId volume : change.remapped()) {
+            var left =
+                    new TreeMap<>(book.modes().getOrDefault(volume, Collections.emptySortedMap()));
+            if (left.entrySet()
+                    .removeIf(
+                            each -> !exists(state, volume, each.getKey(), each.getValue().lun()))) {
+                book = book.withModesOf(volume, left);
+            }
+        }
+        for (String host : StateChange.deletedHosts(change.before(), state)) {
+            book = book.withFencedHosts(SortedMaps.withMember(book.fencedHosts(), host, false));
+        }
+        return state.withMappingBook(book);
     }
 
     /**
@@ -183,32 +173,16 @@ final class MappingRules {
     }
 
     /** Refuses a state in which a volume has another mapping beside an exclusive one. */
-    static @Nullable Result exclusivityRefusal(Step step, ControlState after) {
-        SortedMap<VolumeId, MappingTarget> holders = new TreeMap<>();
-        after.mappingBook()
-                .modes()
-                .forEach((volume, entries) ->
-                        entries.forEach((target, entry) -> {
-                            if (entry.mode().isExclusive()) {
-                                holders.put(volume, target);
-                            }
-                        }));
-        if (holders.isEmpty()) {
-            return null;
-        }
-        SortedSet<VolumeId> shared = new TreeSet<>();
-        forEachMapping(
-                after,
-                (volume, target) -> {
-                    if (!target.equals(holders.getOrDefault(volume, target))) {
-                        shared.add(volume);
-                    }
-                });
-        if (shared.isEmpty()) {
+    static @Nullable Result exclusivityRefusal(Step step, StateChange change, ControlState after) {
+        VolumeId volume =
+                change.remapped().stream()
+                        .filter(each -> isExclusiveAndShared(after, each))
+                        .findFirst()
+                        .orElse(null);
+        if (volume == null) {
             return null;
         }
         ControlState before = step.state();
-        VolumeId volume = shared.getFirst();
         String obstacle =
                 targetsOf(before, volume).stream()
                         .findFirst()
@@ -221,5 +195,16 @@ final class MappingRules {
                         .orElse(" would have another mapping beside an exclusive one");
         return step.rejected(
                 Reason.IN_USE, after.nameOf(volume) + obstacle + "; unmap it there first");
+    }
+
+    private static boolean isExclusiveAndShared(ControlState state, VolumeId volume) {
+        return state
+                        .mappingBook()
+                        .modes()
+                        .getOrDefault(volume, Collections.emptySortedMap())
+                        .values()
+                        .stream()
+                        .anyMatch(entry -> entry.mode().isExclusive())
+                && targetsOf(state, volume).size() > 1;
     }
 }

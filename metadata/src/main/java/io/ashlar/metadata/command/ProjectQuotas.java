@@ -7,7 +7,10 @@ import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.ProjectUsage;
 import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.SortedMaps;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -43,23 +46,28 @@ final class ProjectQuotas {
 
     private ProjectQuotas() {}
 
-    static @Nullable Result refusal(Step step, ControlState after) {
+    static @Nullable Result refusal(Step step, StateChange change) {
+        ControlState before = change.before();
+        ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
             return null;
         }
-        SortedMap<String, ProjectUsage> former = ProjectUsage.of(step.state());
-        for (var usage : ProjectUsage.of(after).entrySet()) {
-            Projects.Project project = after.projects().all().get(usage.getKey());
+        SortedSet<String> hosts =
+                SortedMaps.changedKeys(before.projects().hosts(), after.projects().hosts());
+        SortedSet<String> names = new TreeSet<>();
+        hosts.forEach(host -> names.add(after.projects().ofHost(host)));
+        change.presentVolumes().forEach(volume -> names.add(volume.project()));
+        for (String name : names) {
+            Projects.Project project = after.projects().all().get(name);
             String excess =
                     project == null
                             ? null
                             : excess(
                                     project.quotas(),
-                                    former.getOrDefault(usage.getKey(), ProjectUsage.NONE),
-                                    usage.getValue());
+                                    usage(before, name, !hosts.isEmpty()),
+                                    usage(after, name, !hosts.isEmpty()));
             if (excess != null) {
-                return step.rejected(
-                        Reason.QUOTA, "project " + usage.getKey() + " would have " + excess);
+                return step.rejected(Reason.QUOTA, "project " + name + " would have " + excess);
             }
         }
         Result refusal =
@@ -67,6 +75,12 @@ final class ProjectQuotas {
         return refusal != null
                 ? refusal
                 : tooMany(step, "schedules", step.state().schedules(), after.schedules());
+    }
+
+    private static ProjectUsage usage(ControlState state, String project, boolean countsHosts) {
+        return ProjectUsage.ofVolumes(state, project)
+                .withHosts(
+                        countsHosts ? state.projects().hostCounts().getOrDefault(project, 0L) : 0);
     }
 
     private static @Nullable String excess(
@@ -95,9 +109,9 @@ final class ProjectQuotas {
         return null;
     }
 
-    private static @Nullable Result tooMany(
-            Step step, String kind, SortedMap<String, ?> before, SortedMap<String, ?> after) {
-        for (String name : after.keySet()) {
+    private static <V> @Nullable Result tooMany(
+            Step step, String kind, SortedMap<String, V> before, SortedMap<String, V> after) {
+        for (String name : SortedMaps.changedKeys(before, after)) {
             String project = Projects.projectOf(name);
             if (!project.isEmpty()
                     && !before.containsKey(name)

@@ -9,10 +9,14 @@ import io.ashlar.metadata.state.Names;
 import io.ashlar.metadata.state.ProjectAmounts;
 import io.ashlar.metadata.state.Projects;
 import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.SortedMaps;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -148,12 +152,11 @@ final class ProjectRules {
                             + present
                             + "; remove it there first");
         }
-        var hosts = new TreeMap<>(state.projects().hosts());
-        if (command.isMember()) {
-            hosts.put(command.host(), command.project());
-        } else {
-            hosts.remove(command.host());
-        }
+        SortedMap<String, String> hosts =
+                command.isMember()
+                        ? SortedMaps.with(
+                                state.projects().hosts(), command.host(), command.project())
+                        : SortedMaps.without(state.projects().hosts(), command.host());
         return step.applied(state.withProjects(state.projects().withHosts(hosts)));
     }
 
@@ -162,30 +165,28 @@ final class ProjectRules {
      * whose project has changed, because a restore would otherwise give them to another project.
      */
     static ControlState tidied(ControlState before, ControlState after) {
-        var hosts = new TreeMap<>(after.projects().hosts());
-        hosts.keySet().retainAll(after.hosts().keySet());
-        if (hosts.equals(before.projects().hosts())) {
+        SortedMap<String, String> hosts = after.projects().hosts();
+        for (String host : StateChange.deletedHosts(before, after)) {
+            hosts = SortedMaps.without(hosts, host);
+        }
+        SortedSet<String> moved = SortedMaps.changedKeys(before.projects().hosts(), hosts);
+        if (moved.isEmpty()) {
             return after;
         }
-        Projects projects = after.projects().withHosts(hosts);
-        ControlState next = after.withProjects(projects);
-        for (VolumeRecord volume : after.volumes().values()) {
-            VolumeTraits.Trashed trashed = volume.traits().trashed().orElse(null);
-            if (trashed == null) {
+        ControlState next = after.withProjects(after.projects().withHosts(hosts));
+        for (String host : moved) {
+            if (next.projects().ofHost(host).equals(before.projects().ofHost(host))) {
                 continue;
             }
-            var kept = new TreeMap<>(trashed.hosts());
-            if (kept.keySet()
-                    .removeIf(host ->
-                            !projects.ofHost(host).equals(before.projects().ofHost(host)))) {
-                next =
-                        next.withVolume(
-                                volume.with(
-                                        volume.traits()
-                                                .with(
-                                                        Optional.of(
-                                                                trashed.withMappings(
-                                                                        kept, trashed.groups())))));
+            for (VolumeRecord volume : next.volumeTable().keptFor(host)) {
+                Optional<VolumeTraits.Trashed> kept =
+                        volume.traits()
+                                .trashed()
+                                .map(each ->
+                                        each.withMappings(
+                                                SortedMaps.without(each.hosts(), host),
+                                                each.groups()));
+                next = next.withVolume(volume.with(volume.traits().with(kept)));
             }
         }
         return next;
@@ -195,12 +196,22 @@ final class ProjectRules {
      * Refuses a schedule with a volume of another project. A schedule snapshots all its volumes or
      * none, so one project's quota would stop the snapshots of the others.
      */
-    static @Nullable Result scheduleRefusal(Step step, ControlState after) {
+    static @Nullable Result scheduleRefusal(Step step, StateChange change) {
+        ControlState after = change.after();
         if (after.projects().all().isEmpty()) {
             return null;
         }
+        SortedSet<String> changed = change.schedules();
+        List<VolumeId> moved = change.movedVolumes();
+        if (changed.isEmpty() && moved.isEmpty()) {
+            return null;
+        }
         for (SnapshotSchedule schedule : after.schedules().values()) {
-            for (VolumeId id : schedule.volumes()) {
+            Collection<VolumeId> suspects =
+                    changed.contains(schedule.name())
+                            ? schedule.volumes()
+                            : moved.stream().filter(schedule.volumes()::contains).toList();
+            for (VolumeId id : suspects) {
                 VolumeRecord volume = after.volumes().get(id);
                 if (volume != null
                         && !Projects.projectOf(volume.name())

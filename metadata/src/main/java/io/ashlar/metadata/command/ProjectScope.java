@@ -4,16 +4,21 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.SortedMaps;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.metadata.state.VolumeTraits;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Applies any command on behalf of a project (ADR 36), in two passes. The first runs on the
  * project's view, so it rejects references to other objects as if they did not exist. The second
- * runs on the whole state and gives the result; its rejections could name other objects, so their
- * text is withheld.
+ * runs on the whole state, with qualified names, and gives the result; its rejections could name
+ * other objects, so their text is withheld.
  */
 final class ProjectScope {
     private ProjectScope() {}
@@ -30,26 +35,46 @@ final class ProjectScope {
             return step.rejected(rejected.reason(), rejected.message());
         }
         if (!isConfined(view, trial.state())) {
-            return step.rejected(
-                    Reason.FORBIDDEN,
-                    "this affects the whole cluster, which a project's token cannot; ask an administrator");
+            return forbidden(step);
         }
-        var hosts = new TreeMap<>(state.projects().hosts());
-        for (String host : trial.state().hosts().keySet()) {
-            // Creating a host that exists succeeds, which must not take it from its project.
-            if (!view.hosts().containsKey(host) && state.hosts().containsKey(host)) {
-                return conflict(step, Reason.EXISTS);
-            }
-            hosts.put(host, project);
+        SortedSet<String> newHosts = new TreeSet<>(trial.state().hosts().keySet());
+        newHosts.removeAll(view.hosts().keySet());
+        // Creating a host that exists succeeds, which must not take it from its project.
+        if (newHosts.stream().anyMatch(state.hosts()::containsKey)) {
+            return conflict(step, Reason.EXISTS);
         }
+        // The enclosing command checks the quotas, so that their rejections keep their text.
         Result result =
-                ControlStateMachine.apply(
-                        ProjectView.localized(state, project), step.index(), command.change());
+                ControlStateMachine.nested(
+                        step.withoutQuotas(), QualifiedNames.of(command.change(), project));
         if (result.outcome() instanceof Outcome.Rejected rejected) {
             return conflict(step, rejected.reason());
         }
-        ControlState next = ProjectView.qualified(result.state(), project);
-        return new Result(next.withProjects(next.projects().withHosts(hosts)), result.outcome());
+        if (!createsOnlyIn(project, new StateChange(state, result.state()))) {
+            return forbidden(step);
+        }
+        Projects projects = result.state().projects();
+        for (String host : newHosts) {
+            projects = projects.withHosts(SortedMaps.with(projects.hosts(), host, project));
+        }
+        return new Result(result.state().withProjects(projects), result.outcome());
+    }
+
+    /** Fails for a command with a name that {@link QualifiedNames} does not know. */
+    private static boolean createsOnlyIn(String project, StateChange change) {
+        return Stream.of(
+                        change.movedVolumes().stream()
+                                .map(id -> VolumeRules.present(change.after(), id).name()),
+                        added(change.before().hostGroups(), change.after().hostGroups()),
+                        added(change.before().schedules(), change.after().schedules()))
+                .flatMap(names -> names)
+                .allMatch(name -> Projects.projectOf(name).equals(project));
+    }
+
+    private static <V> Stream<String> added(
+            SortedMap<String, V> before, SortedMap<String, V> after) {
+        return SortedMaps.changedKeys(before, after).stream()
+                .filter(name -> !before.containsKey(name));
     }
 
     /** Whether nothing has changed but the project's own objects. */
@@ -57,8 +82,9 @@ final class ProjectScope {
         return clusterParts(before).equals(clusterParts(after))
                 && after.jobs().all().values().stream()
                         .allMatch(job -> ProjectView.volumeOf(job.kind()).isPresent())
-                && after.volumes().values().stream()
-                        .noneMatch(volume -> isNewForEveryHost(before, volume));
+                && new StateChange(before, after)
+                        .presentVolumes().stream()
+                                .noneMatch(volume -> isNewForEveryHost(before, volume));
     }
 
     private static List<Object> clusterParts(ControlState state) {
@@ -96,5 +122,11 @@ final class ProjectScope {
         return step.rejected(
                 reason,
                 "this conflicts with an initiator name, LUN, mapping, clone or limit outside the project; choose another name or LUN, or ask an administrator");
+    }
+
+    private static Result forbidden(Step step) {
+        return step.rejected(
+                Reason.FORBIDDEN,
+                "this affects the whole cluster, which a project's token cannot; ask an administrator");
     }
 }

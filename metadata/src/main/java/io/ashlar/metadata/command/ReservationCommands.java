@@ -9,6 +9,7 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.List;
 
 /**
@@ -33,7 +34,9 @@ final class ReservationCommands {
         ReservationTable.Result result = before.apply(command.change(), targetPorts);
         ReservationTable after = result.table();
         int added = after.registrations().size() - before.registrations().size();
-        if (added > 0 && registrations(state) + added > Limits.REGISTRATIONS_MAX) {
+        if (added > 0
+                && state.volumeTable().total(Sum.REGISTRATIONS) + added
+                        > Limits.REGISTRATIONS_MAX) {
             return step.applied(state, ReservationVerdict.NO_ROOM.code());
         }
         ControlState next =
@@ -48,13 +51,5 @@ final class ReservationCommands {
         return held == null || state.isRegistered(held.ingress())
                 ? table
                 : table.apply(new ReservationChange.LegacyEnd(held), List.of()).table();
-    }
-
-    private static long registrations(ControlState state) {
-        long count = 0;
-        for (VolumeRecord volume : state.volumes().values()) {
-            count += volume.reservations().registrations().size();
-        }
-        return count;
     }
 }

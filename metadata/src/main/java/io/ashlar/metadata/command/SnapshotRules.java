@@ -13,6 +13,7 @@ import io.ashlar.metadata.state.PoolMoves;
 import io.ashlar.metadata.state.SnapshotRecord;
 import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -100,10 +101,7 @@ final class SnapshotRules {
                             + Limits.SNAPSHOTS_PER_VOLUME_MAX
                             + " snapshots already; delete some");
         }
-        int all = 0;
-        for (VolumeRecord each : step.state().volumes().values()) {
-            all += each.layers().snapshots().size();
-        }
+        long all = step.state().volumeTable().total(Sum.SNAPSHOTS);
         return all + more <= Limits.SNAPSHOTS_MAX
                 ? null
                 : step.rejected(

@@ -1,6 +1,5 @@
 package io.ashlar.metadata.command;
 
-import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
@@ -8,13 +7,13 @@ import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.MappingBook;
 import io.ashlar.metadata.state.ProjectView;
 import io.ashlar.metadata.state.SnapshotRecord;
+import io.ashlar.metadata.state.SnapshotSchedule;
 import io.ashlar.metadata.state.VolumeRecord;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +30,15 @@ final class SnapshotViews {
         var source = new MappingBook.Source(wanted.volume(), command.layer());
         ControlState state = step.state();
         VolumeId view =
-                state.mappingBook().snapshotViews().entrySet().stream()
-                        .filter(each -> each.getValue().equals(source))
-                        .map(Map.Entry::getKey)
+                state.mappingBook().viewsOf(source.volume()).stream()
+                        .filter(each ->
+                                source.equals(step.state().mappingBook().snapshotViews().get(each)))
                         .findFirst()
                         .orElse(null);
         if (view == null) {
             Result cloned =
-                    ControlStateMachine.apply(
-                            state,
-                            step.index(),
+                    ControlStateMachine.nested(
+                            step,
                             new Command.CloneVolume(
                                     unusedName(state),
                                     source.volume(),
@@ -51,13 +49,14 @@ final class SnapshotViews {
                 return cloned;
             }
             view = new VolumeId(id);
-            var views = new TreeMap<>(state.mappingBook().snapshotViews());
-            views.put(view, source);
+
             state =
                     named(
                             cloned.state()
                                     .withMappingBook(
-                                            cloned.state().mappingBook().withSnapshotViews(views)),
+                                            cloned.state()
+                                                    .mappingBook()
+                                                    .withSnapshotView(view, source)),
                             view,
                             source);
         }
@@ -85,15 +84,21 @@ final class SnapshotViews {
     }
 
     /** Forgets deleted views, and renames those whose volume or snapshot was renamed. */
-    static ControlState tidied(ControlState before, ControlState after) {
-        var views = new TreeMap<>(after.mappingBook().snapshotViews());
-        ControlState next =
-                views.keySet().retainAll(after.volumes().keySet())
-                        ? after.withMappingBook(after.mappingBook().withSnapshotViews(views))
-                        : after;
-        for (var view : views.entrySet()) {
-            if (!Objects.equals(nameOf(before, view.getValue()), nameOf(after, view.getValue()))) {
-                next = named(next, view.getKey(), view.getValue());
+    static ControlState tidied(StateChange change) {
+        ControlState next = change.after();
+        for (VolumeId id : change.volumes()) {
+            if (!next.volumes().containsKey(id)
+                    && next.mappingBook().snapshotViews().containsKey(id)) {
+                next = next.withMappingBook(next.mappingBook().withSnapshotView(id, null));
+            }
+        }
+        for (VolumeId id : change.volumes()) {
+            for (VolumeId view : next.mappingBook().viewsOf(id)) {
+                MappingBook.Source source =
+                        Objects.requireNonNull(next.mappingBook().snapshotViews().get(view));
+                if (!Objects.equals(nameOf(change.before(), source), nameOf(next, source))) {
+                    next = named(next, view, source);
+                }
             }
         }
         return next;
@@ -120,21 +125,24 @@ final class SnapshotViews {
     /**
      * Refuses a state in which a view has lost its snapshot, or is used like a volume of its own.
      */
-    static @Nullable Result refusal(Step step, ControlState after) {
+    static @Nullable Result refusal(Step step, StateChange change, ControlState after) {
         SortedMap<VolumeId, MappingBook.Source> views = after.mappingBook().snapshotViews();
         if (views.isEmpty()) {
             return null;
         }
-        Set<VolumeId> misused = usedAsVolumes(after);
-        for (var each : views.entrySet()) {
-            VolumeRecord view = VolumeRules.present(after, each.getKey());
+        for (VolumeId id : affected(change)) {
+            MappingBook.Source source = views.get(id);
+            if (source == null) {
+                continue;
+            }
+            VolumeRecord view = VolumeRules.present(after, id);
             VolumeRecord former = step.state().volumes().getOrDefault(view.id(), view);
-            String name = nameOf(after, each.getValue());
+            String name = nameOf(after, source);
             if (name == null) {
                 return step.rejected(
                         Reason.IN_USE, "snapshot " + former.name() + " is mapped" + remedy(former));
             }
-            if (misused.contains(view.id())
+            if (isUsedAsVolume(after, id)
                     || !view.name().equals(name)
                     || view.bytes() != former.bytes()
                     || view.isTrashed()
@@ -155,24 +163,38 @@ final class SnapshotViews {
                 + " --now'";
     }
 
-    /** The volumes that are written, copied or read by another volume. */
-    private static Set<VolumeId> usedAsVolumes(ControlState state) {
-        Set<VolumeId> used = new HashSet<>(state.imports().running().keySet());
-        MappingRules.forEachMapping(
-                state,
-                (volume, target) -> {
-                    if (!state.mappingBook().modeOf(volume, target).isReadOnly()) {
-                        used.add(volume);
-                    }
-                });
-        state.schedules().values().forEach(schedule -> used.addAll(schedule.volumes()));
-        state.jobs().open().forEach(job -> ProjectView.volumeOf(job.kind()).ifPresent(used::add));
-        for (VolumeRecord volume : state.volumes().values()) {
-            volume.layers().below().stream()
-                    .map(LayerSpan::volume)
-                    .filter(other -> !other.equals(volume.id()))
-                    .forEach(used::add);
+    /** The volumes that the change may have begun to use, or whose snapshot it may have removed. */
+    private static SortedSet<VolumeId> affected(StateChange change) {
+        ControlState after = change.after();
+        SortedSet<VolumeId> affected = new TreeSet<>(change.remapped());
+        change.volumes().forEach(id -> affected.addAll(after.mappingBook().viewsOf(id)));
+        change.presentVolumes()
+                .forEach(volume ->
+                        volume.layers().below().forEach(span -> affected.add(span.volume())));
+        for (String name : change.schedules()) {
+            SnapshotSchedule schedule = after.schedules().get(name);
+            if (schedule != null) {
+                affected.addAll(schedule.volumes());
+            }
         }
-        return used;
+        after.jobs()
+                .all()
+                .tailMap(change.before().jobs().nextId())
+                .values()
+                .forEach(job -> ProjectView.volumeOf(job.kind()).ifPresent(affected::add));
+        return affected;
+    }
+
+    /** Whether it is written, copied, or read by another volume. */
+    private static boolean isUsedAsVolume(ControlState state, VolumeId view) {
+        return state.imports().running().containsKey(view)
+                || MappingRules.targetsOf(state, view).stream()
+                        .anyMatch(target -> !state.mappingBook().modeOf(view, target).isReadOnly())
+                || state.schedules().values().stream()
+                        .anyMatch(schedule -> schedule.volumes().contains(view))
+                || JobRules.isOpen(
+                        state, kind -> ProjectView.volumeOf(kind).equals(Optional.of(view)))
+                || state.clonesOf(view, 0).stream()
+                        .anyMatch(clone -> ControlState.dependsOn(clone.layers().below(), view, 0));
     }
 }

@@ -43,10 +43,8 @@ public final class SpanRules {
         }
         SpanJoins joins = new SpanJoins(volume.id(), command.vacancies());
         List<VolumeRecord> changed = new ArrayList<>();
-        for (VolumeRecord each : state.volumes().values()) {
-            if (each.id().equals(volume.id()) || each.layers().mentions(volume.id())) {
-                changed.add(each.with(each.layers().withSpans(each.id(), joins::apply)));
-            }
+        for (VolumeRecord each : state.withDependents(volume.id())) {
+            changed.add(each.with(each.layers().withSpans(each.id(), joins::apply)));
         }
         return step.applied(state.withVolumes(changed));
     }

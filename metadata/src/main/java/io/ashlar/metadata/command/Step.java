@@ -4,9 +4,26 @@ import io.ashlar.metadata.command.ControlStateMachine.Result;
 import io.ashlar.metadata.command.Outcome.Reason;
 import io.ashlar.metadata.state.ControlState;
 
-/** The state and log index at which a command is applied, with factories for its two outcomes. */
-record Step(ControlState state, long index) {
+/**
+ * The state and log index at which a command is applied, with factories for its two outcomes.
+ *
+ * @param checksQuotas false within a command that checks them on its own result
+ */
+record Step(ControlState state, long index, boolean checksQuotas) {
     private static final int MESSAGE_MAX = 400;
+
+    Step(ControlState state, long index) {
+        this(state, index, true);
+    }
+
+    Step withoutQuotas() {
+        return new Step(state, index, false);
+    }
+
+    /** Format version 2 also checks quotas on the intermediate states of a command. */
+    Step forNestedCommand() {
+        return state.versions().active() < 3 ? this : withoutQuotas();
+    }
 
     Result applied(ControlState next, long value) {
         return new Result(next.at(index), new Outcome.Applied(index, value));

@@ -112,15 +112,10 @@ final class TrashRules {
 
     private static Trashed trashed(ControlState state, VolumeRecord volume, long millis) {
         TreeMap<String, Integer> hosts = new TreeMap<>();
-        for (var ofHost : state.mappings().values()) {
-            for (Mapping mapping : ofHost.values()) {
-                if (mapping.volume().equals(volume.id()) && mapping.group().isEmpty()) {
-                    hosts.put(mapping.host(), mapping.lun());
-                }
-            }
-        }
+        MappingRules.ownMappingsOf(state, volume.id())
+                .forEach(mapping -> hosts.put(mapping.host(), mapping.lun()));
         TreeMap<String, Integer> groups = new TreeMap<>();
-        for (HostGroup group : state.hostGroups().values()) {
+        for (HostGroup group : state.hostGroupsWith(volume.id())) {
             group.volumes()
                     .forEach((lun, shown) -> {
                         if (shown.equals(volume.id())) {
@@ -176,11 +171,10 @@ final class TrashRules {
     /** The state without any mapping of the volume. */
     static ControlState withoutMappings(ControlState state, VolumeRecord volume) {
         ControlState next = state;
-        for (var entry : state.mappings().entrySet()) {
-            SortedMap<Integer, Mapping> left = new TreeMap<>(entry.getValue());
-            if (left.values().removeIf(mapping -> mapping.volume().equals(volume.id()))) {
-                next = next.withMappings(entry.getKey(), left);
-            }
+        for (String host : state.hostsWith(volume.id())) {
+            SortedMap<Integer, Mapping> left = new TreeMap<>(HostRules.ofHost(state, host));
+            left.values().removeIf(mapping -> mapping.volume().equals(volume.id()));
+            next = next.withMappings(host, left);
         }
         return HostGroupRules.without(next, volume.id());
     }

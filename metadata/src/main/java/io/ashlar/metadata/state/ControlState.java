@@ -8,12 +8,16 @@ import io.ashlar.common.VolumeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * The whole control state at one log index. Immutable; the maps are unmodifiable and ordered, so
@@ -98,16 +102,58 @@ public record ControlState(
                     BackupBook.EMPTY,
                     MirrorBook.EMPTY);
 
+    public ControlState {
+        volumes = VolumeTable.of(volumes);
+        mappings = indexedMappings(mappings);
+        hostGroups = indexedGroups(hostGroups);
+    }
+
+    private static MapByVolume<String, SortedMap<Integer, Mapping>> indexedMappings(
+            SortedMap<String, SortedMap<Integer, Mapping>> mappings) {
+        return MapByVolume.of(
+                mappings,
+                ofHost ->
+                        ofHost.values().stream().map(Mapping::volume).collect(Collectors.toSet()));
+    }
+
+    private static MapByVolume<String, HostGroup> indexedGroups(
+            SortedMap<String, HostGroup> groups) {
+        return MapByVolume.of(groups, group -> new HashSet<>(group.volumes().values()));
+    }
+
     /** The state before the first command: no cluster yet, nothing in it. */
     public static ControlState initial() {
         return INITIAL;
     }
 
+    /** {@link #volumes}, with its indexes. */
+    public VolumeTable volumeTable() {
+        return VolumeTable.of(volumes);
+    }
+
+    /** The hosts that have a mapping of the volume, their own or through a group. */
+    public SortedSet<String> hostsWith(VolumeId volume) {
+        return indexedMappings(mappings).keysOf(volume);
+    }
+
+    /** The host groups that have a mapping of the volume. */
+    public List<HostGroup> hostGroupsWith(VolumeId volume) {
+        return indexedGroups(hostGroups).keysOf(volume).stream()
+                .map(name -> Objects.requireNonNull(hostGroups.get(name)))
+                .toList();
+    }
+
+    /** The volume and those that have a span of it, by id. */
+    public Collection<VolumeRecord> withDependents(VolumeId volume) {
+        SortedMap<VolumeId, VolumeRecord> all = new TreeMap<>();
+        Optional.ofNullable(volumes.get(volume)).ifPresent(own -> all.put(volume, own));
+        volumeTable().dependentsOf(volume).forEach(each -> all.put(each.id(), each));
+        return all.values();
+    }
+
     /** The volume of that name that is in use; names in the trash are free. */
     public Optional<VolumeRecord> volumeNamed(String name) {
-        return volumes.values().stream()
-                .filter(v -> v.name().equals(name) && !v.isTrashed())
-                .findFirst();
+        return volumeTable().named(name);
     }
 
     /**
@@ -116,10 +162,7 @@ public record ControlState(
      */
     public List<List<LayerSpan>> readersOf(VolumeId volume) {
         List<List<LayerSpan>> readers = new ArrayList<>();
-        for (VolumeRecord each : volumes.values()) {
-            if (!each.id().equals(volume) && !each.layers().mentions(volume)) {
-                continue;
-            }
+        for (VolumeRecord each : withDependents(volume)) {
             addIfReads(readers, each.layers().layers(each.id()), volume);
             for (SnapshotRecord snapshot : each.layers().readable()) {
                 addIfReads(readers, snapshot.layers(each.id()), volume);
@@ -141,7 +184,7 @@ public record ControlState(
      * @param layer the newest layer that they depend on, or 0 for any
      */
     public List<VolumeRecord> clonesOf(VolumeId volume, long layer) {
-        return volumes.values().stream()
+        return volumeTable().dependentsOf(volume).stream()
                 .filter(other -> !other.id().equals(volume))
                 .filter(other ->
                         dependsOn(other.layers().below(), volume, layer)
@@ -213,7 +256,7 @@ public record ControlState(
 
     public ControlState withNode(NodeRecord node) {
         Draft next = new Draft(this);
-        next.nodes = with(nodes, node.id(), node);
+        next.nodes = SortedMaps.with(nodes, node.id(), node);
         return next.done();
     }
 
@@ -237,7 +280,7 @@ public record ControlState(
         groups.forEach(group -> all.put(group.id(), group));
         Draft next = new Draft(this);
         next.nextPoolId = Math.max(nextPoolId, pool.id() + 1);
-        next.pools = with(pools, pool.id(), pool);
+        next.pools = SortedMaps.with(pools, pool.id(), pool);
         next.placementGroups = Collections.unmodifiableSortedMap(all);
         return next.done();
     }
@@ -256,35 +299,37 @@ public record ControlState(
 
     public ControlState withGroup(PgConfig group) {
         Draft next = new Draft(this);
-        next.placementGroups = with(placementGroups, group.id(), group);
+        next.placementGroups = SortedMaps.with(placementGroups, group.id(), group);
         return next.done();
     }
 
     public ControlState withVolume(VolumeRecord volume) {
         Draft next = new Draft(this);
         next.nextVolumeId = Math.max(nextVolumeId, volume.id().value() + 1);
-        next.volumes = with(volumes, volume.id(), volume);
+        next.volumes = volumeTable().with(volume.id(), volume);
         return next.done();
     }
 
     /** Replaces the records of existing volumes. */
     public ControlState withVolumes(Collection<VolumeRecord> changed) {
-        TreeMap<VolumeId, VolumeRecord> all = new TreeMap<>(volumes);
-        changed.forEach(volume -> all.replace(volume.id(), volume));
+        VolumeTable all = volumeTable();
+        for (VolumeRecord volume : changed) {
+            if (all.containsKey(volume.id())) {
+                all = all.with(volume.id(), volume);
+            }
+        }
         Draft next = new Draft(this);
-        next.volumes = Collections.unmodifiableSortedMap(all);
+        next.volumes = all;
         return next.done();
     }
 
     public ControlState withoutVolume(VolumeId volume) {
-        TreeMap<VolumeId, VolumeRecord> left = new TreeMap<>(volumes);
-        left.remove(volume);
-        left.replaceAll((_, each) -> {
-            VolumeLayers layers = each.layers().afterLossOf(volume);
-            return layers == each.layers() ? each : each.with(layers);
-        });
+        VolumeTable left = volumeTable().with(volume, null);
+        for (VolumeRecord each : left.dependentsOf(volume)) {
+            left = left.with(each.id(), each.with(each.layers().afterLossOf(volume)));
+        }
         Draft next = new Draft(this);
-        next.volumes = Collections.unmodifiableSortedMap(left);
+        next.volumes = left;
         next.imports = imports.without(volume);
         return next.done().withoutSettingsOf(volume);
     }
@@ -301,24 +346,23 @@ public record ControlState(
     }
 
     private SortedMap<String, SnapshotSchedule> schedulesWithout(VolumeId volume) {
-        if (schedules.values().stream().noneMatch(each -> each.volumes().contains(volume))) {
-            return schedules;
+        SortedMap<String, SnapshotSchedule> all = schedules;
+        for (SnapshotSchedule schedule : schedules.values()) {
+            if (schedule.volumes().contains(volume)) {
+                all = SortedMaps.with(all, schedule.name(), schedule.without(volume));
+            }
         }
-        TreeMap<String, SnapshotSchedule> all = new TreeMap<>(schedules);
-        all.replaceAll((name, schedule) -> schedule.without(volume));
-        return Collections.unmodifiableSortedMap(all);
+        return all;
     }
 
     public ControlState withHost(HostRecord host) {
-        return withHosts(with(hosts, host.name(), host));
+        return withHosts(SortedMaps.with(hosts, host.name(), host));
     }
 
     public ControlState withoutHost(String host) {
-        TreeMap<String, HostRecord> left = new TreeMap<>(hosts);
-        left.remove(host);
         TreeMap<String, String> others = new TreeMap<>(nqns);
         others.values().removeIf(host::equals);
-        return withHosts(Collections.unmodifiableSortedMap(left)).withNqns(others);
+        return withHosts(SortedMaps.without(hosts, host)).withNqns(others);
     }
 
     public ControlState withNqns(SortedMap<String, String> others) {
@@ -355,17 +399,21 @@ public record ControlState(
      */
     public ControlState withHostGroups(
             SortedMap<String, HostGroup> groups, Map<String, SortedMap<Integer, Mapping>> changed) {
-        TreeMap<String, SortedMap<Integer, Mapping>> all = new TreeMap<>(mappings);
-        changed.forEach((host, ofHost) -> {
-            if (ofHost.isEmpty()) {
-                all.remove(host);
-            } else {
-                all.put(host, Collections.unmodifiableSortedMap(ofHost));
-            }
-        });
+        var all = indexedMappings(mappings);
+        for (var each : changed.entrySet()) {
+            SortedMap<Integer, Mapping> ofHost = each.getValue();
+            all =
+                    all.with(
+                            each.getKey(),
+                            ofHost.isEmpty() ? null : Collections.unmodifiableSortedMap(ofHost));
+        }
+        var allGroups = indexedGroups(hostGroups);
+        for (String name : SortedMaps.changedKeys(hostGroups, groups)) {
+            allGroups = allGroups.with(name, groups.get(name));
+        }
         Draft next = new Draft(this);
-        next.mappings = Collections.unmodifiableSortedMap(all);
-        next.hostGroups = Collections.unmodifiableSortedMap(groups);
+        next.mappings = all;
+        next.hostGroups = allGroups;
         return next.done();
     }
 
@@ -453,12 +501,6 @@ public record ControlState(
         Draft next = new Draft(this);
         next.mirrors = others;
         return next.done();
-    }
-
-    private static <K, V> SortedMap<K, V> with(SortedMap<K, V> map, K key, V value) {
-        TreeMap<K, V> copy = new TreeMap<>(map);
-        copy.put(key, value);
-        return Collections.unmodifiableSortedMap(copy);
     }
 
     /** A volume as messages name it. */

@@ -26,16 +26,12 @@ public record ImportBook(
     }
 
     public ImportBook with(VolumeId volume, ImportRecord record) {
-        TreeMap<VolumeId, ImportRecord> all = new TreeMap<>(running);
-        all.put(volume, record);
-        return new ImportBook(Collections.unmodifiableSortedMap(all), origins);
+        return new ImportBook(SortedMaps.with(running, volume, record), origins);
     }
 
     /** Removes a volume's running import. */
     public ImportBook ended(VolumeId volume) {
-        TreeMap<VolumeId, ImportRecord> left = new TreeMap<>(running);
-        left.remove(volume);
-        return new ImportBook(Collections.unmodifiableSortedMap(left), origins);
+        return new ImportBook(SortedMaps.without(running, volume), origins);
     }
 
     public ImportBook withOrigin(VolumeId volume, long layer, UUID id) {
@@ -62,12 +58,10 @@ public record ImportBook(
     }
 
     private ImportBook withOrigins(VolumeId volume, SortedMap<Long, UUID> of) {
-        TreeMap<VolumeId, SortedMap<Long, UUID>> all = new TreeMap<>(origins);
-        if (of.isEmpty()) {
-            all.remove(volume);
-        } else {
-            all.put(volume, Collections.unmodifiableSortedMap(of));
-        }
-        return new ImportBook(running, Collections.unmodifiableSortedMap(all));
+        return new ImportBook(
+                running,
+                of.isEmpty()
+                        ? SortedMaps.without(origins, volume)
+                        : SortedMaps.with(origins, volume, Collections.unmodifiableSortedMap(of)));
     }
 }

@@ -19,8 +19,8 @@ public record JobBoard(
     public static final JobBoard EMPTY = new JobBoard(1, new TreeMap<>());
 
     public JobBoard {
-        all = Collections.unmodifiableSortedMap(new TreeMap<>(all));
-        scrubs = Collections.unmodifiableSortedMap(new TreeMap<>(scrubs));
+        all = SortedMaps.copyOf(all);
+        scrubs = SortedMaps.copyOf(scrubs);
     }
 
     /** Without scrub progress. */

@@ -3,9 +3,11 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.VolumeId;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What format version 2 adds to hosts and their mappings. Immutable.
@@ -35,6 +37,14 @@ public record MappingBook(
      */
     public static final char VIEW_SEPARATOR = '@';
 
+    public MappingBook {
+        snapshotViews = indexed(snapshotViews);
+    }
+
+    private static MapByVolume<VolumeId, Source> indexed(SortedMap<VolumeId, Source> views) {
+        return MapByVolume.of(views, source -> Set.of(source.volume()));
+    }
+
     /** The mode of a mapping. Its LUN finds the mapping without a scan. */
     public record Entry(int lun, MappingMode mode) {}
 
@@ -50,14 +60,19 @@ public record MappingBook(
     public MappingBook with(VolumeId volume, MappingTarget target, Entry entry) {
         var ofVolume = new TreeMap<>(modes.getOrDefault(volume, Collections.emptySortedMap()));
         ofVolume.put(target, entry);
-        var all = new TreeMap<>(modes);
-        all.put(volume, Collections.unmodifiableSortedMap(ofVolume));
-        return withModes(all);
+        return withModesOf(volume, ofVolume);
+    }
+
+    public MappingBook withModesOf(VolumeId volume, SortedMap<MappingTarget, Entry> entries) {
+        return withModes(
+                entries.isEmpty()
+                        ? SortedMaps.without(modes, volume)
+                        : SortedMaps.with(
+                                modes, volume, Collections.unmodifiableSortedMap(entries)));
     }
 
     public MappingBook withModes(SortedMap<VolumeId, SortedMap<MappingTarget, Entry>> others) {
-        return new MappingBook(
-                Collections.unmodifiableSortedMap(others), fencedHosts, freedLuns, snapshotViews);
+        return new MappingBook(SortedMaps.copyOf(others), fencedHosts, freedLuns, snapshotViews);
     }
 
     public MappingBook withFencedHosts(SortedSet<String> others) {
@@ -66,12 +81,21 @@ public record MappingBook(
     }
 
     public MappingBook withFreedLuns(SortedMap<String, List<Integer>> others) {
-        return new MappingBook(
-                modes, fencedHosts, Collections.unmodifiableSortedMap(others), snapshotViews);
+        return new MappingBook(modes, fencedHosts, SortedMaps.copyOf(others), snapshotViews);
     }
 
     public MappingBook withSnapshotViews(SortedMap<VolumeId, Source> others) {
+        return new MappingBook(modes, fencedHosts, freedLuns, SortedMaps.copyOf(others));
+    }
+
+    /** The views of a volume's snapshots. */
+    public SortedSet<VolumeId> viewsOf(VolumeId volume) {
+        return indexed(snapshotViews).keysOf(volume);
+    }
+
+    /** Null removes the view. */
+    public MappingBook withSnapshotView(VolumeId view, @Nullable Source source) {
         return new MappingBook(
-                modes, fencedHosts, freedLuns, Collections.unmodifiableSortedMap(others));
+                modes, fencedHosts, freedLuns, indexed(snapshotViews).with(view, source));
     }
 }

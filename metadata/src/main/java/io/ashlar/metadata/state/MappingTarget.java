@@ -1,6 +1,7 @@
 package io.ashlar.metadata.state;
 
 import java.util.Comparator;
+import java.util.function.UnaryOperator;
 
 /**
  * Whom a volume is mapped to.
@@ -31,6 +32,11 @@ public record MappingTarget(Kind kind, String name) implements Comparable<Mappin
     /** The group that a host's mapping comes from, or else the host. */
     public static MappingTarget of(Mapping mapping) {
         return mapping.group().isPresent() ? group(mapping.group().get()) : host(mapping.host());
+    }
+
+    /** A group's target under another name; any other is returned unchanged. */
+    public MappingTarget renamed(UnaryOperator<String> rename) {
+        return kind == Kind.GROUP ? group(rename.apply(name)) : this;
     }
 
     @Override

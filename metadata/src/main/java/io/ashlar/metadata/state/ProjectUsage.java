@@ -1,5 +1,7 @@
 package io.ashlar.metadata.state;
 
+import io.ashlar.common.Sizes;
+import io.ashlar.metadata.state.VolumeTotals.Sum;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -14,44 +16,50 @@ public record ProjectUsage(ProjectAmounts live, ProjectAmounts trashed) {
     public static final ProjectUsage NONE =
             new ProjectUsage(ProjectAmounts.ZERO, ProjectAmounts.ZERO);
 
-    private static final ProjectUsage ONE_HOST =
-            new ProjectUsage(new ProjectAmounts(0, 0, 0, 1), ProjectAmounts.ZERO);
-
     /** By project; one that uses nothing has no entry. */
     public static SortedMap<String, ProjectUsage> of(ControlState state) {
         SortedMap<String, ProjectUsage> all = new TreeMap<>();
-        for (VolumeRecord volume : state.volumes().values()) {
-            String project = Projects.projectOf(volume.name());
-            if (!project.isEmpty()
-                    && !state.mappingBook().snapshotViews().containsKey(volume.id())) {
-                all.merge(project, of(volume), ProjectUsage::plus);
-            }
-        }
+        state.volumeTable()
+                .projects()
+                .keySet()
+                .forEach(project -> all.put(project, ofVolumes(state, project)));
         state.projects()
-                .hosts()
-                .values()
-                .forEach(project -> all.merge(project, ONE_HOST, ProjectUsage::plus));
+                .hostCounts()
+                .forEach((project, hosts) ->
+                        all.put(project, all.getOrDefault(project, NONE).withHosts(hosts)));
         return all;
     }
 
-    private static ProjectUsage of(VolumeRecord volume) {
-        var amounts = new ProjectAmounts(volume.bytes(), 1, volume.layers().snapshots().size(), 0);
-        if (volume.isDeleted()) {
-            // Its snapshots can still be used.
-            return new ProjectUsage(
-                    new ProjectAmounts(0, 0, amounts.snapshots(), 0),
-                    new ProjectAmounts(volume.bytes(), 1, 0, 0));
-        }
-        return volume.isTrashed()
-                ? new ProjectUsage(ProjectAmounts.ZERO, amounts)
-                : new ProjectUsage(amounts, ProjectAmounts.ZERO);
+    /** Without the hosts. */
+    public static ProjectUsage ofVolumes(ControlState state, String project) {
+        VolumeTable volumes = state.volumeTable().ofProject(project);
+
+        return new ProjectUsage(
+                new ProjectAmounts(
+                        bytes(volumes.total(Sum.LIVE_BLOCKS)),
+                        volumes.total(Sum.LIVE_VOLUMES),
+                        volumes.total(Sum.LIVE_SNAPSHOTS),
+                        0),
+                new ProjectAmounts(
+                        bytes(volumes.total(Sum.TRASHED_BLOCKS)),
+                        volumes.total(Sum.TRASHED_VOLUMES),
+                        volumes.total(Sum.TRASHED_SNAPSHOTS),
+                        0));
+    }
+
+    /** Saturates like {@link ProjectAmounts#plus}. */
+    private static long bytes(long blocks) {
+        return blocks > Long.MAX_VALUE / Sizes.BLOCK_BYTES
+                ? Long.MAX_VALUE
+                : blocks * Sizes.BLOCK_BYTES;
     }
 
     public ProjectAmounts total() {
         return live.plus(trashed);
     }
 
-    private ProjectUsage plus(ProjectUsage other) {
-        return new ProjectUsage(live.plus(other.live), trashed.plus(other.trashed));
+    public ProjectUsage withHosts(long hosts) {
+        return new ProjectUsage(
+                new ProjectAmounts(live.bytes(), live.volumes(), live.snapshots(), hosts), trashed);
     }
 }

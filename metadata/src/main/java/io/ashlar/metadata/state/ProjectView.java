@@ -4,11 +4,13 @@ import io.ashlar.common.VolumeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The control state as one project sees it (ADR 36): its own objects under their local names, and
@@ -19,40 +21,48 @@ public final class ProjectView {
     private final ControlState state;
     private final String project;
     private final SortedMap<VolumeId, VolumeRecord> volumes;
+    private final SortedSet<String> hosts = new TreeSet<>();
 
     private ProjectView(ControlState state, String project) {
         this.state = state;
         this.project = project;
-        this.volumes = retained(state.volumes(), (_, volume) -> isOwn(volume.name()));
+        if (project.isEmpty()) {
+            var own = new TreeMap<>(retained(state.volumes(), (_, volume) -> isOwn(volume.name())));
+            own.replaceAll((_, volume) -> withLocalNames(volume));
+            volumes = own;
+            state.hosts().keySet().stream()
+                    .filter(host -> state.projects().ofHost(host).isEmpty())
+                    .forEach(hosts::add);
+        } else {
+            volumes = state.volumeTable().ofProject(project);
+            state.projects()
+                    .hosts()
+                    .forEach((host, its) -> {
+                        if (its.equals(project)) {
+                            hosts.add(host);
+                        }
+                    });
+        }
     }
 
     /**
      * @param project empty for the objects that are in none
      */
     public static ControlState of(ControlState state, String project) {
-        return Renaming.apply(new ProjectView(state, project).filtered(), Projects::localName);
+        return new ProjectView(state, project).filtered();
     }
 
-    /**
-     * The whole state, with local names for the project's objects and qualified names for all
-     * others.
-     */
-    public static ControlState localized(ControlState state, String project) {
-        return Renaming.apply(state, name -> exchanged(name, project, ""));
-    }
-
-    /** The inverse of {@link #localized}. Objects that were created in between join the project. */
-    public static ControlState qualified(ControlState localized, String project) {
-        return Renaming.apply(localized, name -> exchanged(name, "", project));
-    }
-
-    /** Strips one qualifier, and gives the other to the names that had none. */
-    private static String exchanged(String name, String stripped, String added) {
-        String local = Projects.localName(name);
-        if (local.length() == name.length()) {
-            return Projects.qualified(added, name);
-        }
-        return Projects.projectOf(name).equals(stripped) ? local : name;
+    /** A volume as its project sees it. */
+    static VolumeRecord withLocalNames(VolumeRecord volume) {
+        Optional<VolumeTraits.Trashed> trashed =
+                volume.traits()
+                        .trashed()
+                        .map(each ->
+                                each.withMappings(
+                                        each.hosts(),
+                                        withKeys(each.groups(), Projects::localName)));
+        VolumeRecord named = volume.named(Projects.localName(volume.name()));
+        return trashed.isEmpty() ? named : named.with(volume.traits().with(trashed));
     }
 
     /** The volume of a job that a project may see and start; empty for the cluster's own jobs. */
@@ -75,12 +85,12 @@ public final class ProjectView {
                 state.pools(),
                 state.placementGroups(),
                 volumes,
-                retained(state.hosts(), (host, _) -> isOwnHost(host)),
+                ofOwnHosts(state.hosts()),
                 retained(state.nqns(), (_, host) -> isOwnHost(host)),
                 mappings(),
                 hostGroups(),
                 new QosSettings(state.qos().pools(), ofOwnVolumes(state.qos().volumes())),
-                retained(state.schedules(), (name, _) -> isOwn(name)),
+                schedules(),
                 state.settings(),
                 new JobBoard(
                         state.jobs().nextId(),
@@ -107,18 +117,29 @@ public final class ProjectView {
     }
 
     private SortedMap<String, SortedMap<Integer, Mapping>> mappings() {
-        var own = new TreeMap<>(retained(state.mappings(), (host, _) -> isOwnHost(host)));
-        own.replaceAll((_, ofHost) ->
-                retained(
-                        ofHost,
-                        (_, mapping) ->
-                                volumes.containsKey(mapping.volume())
-                                        && isOwn(MappingTarget.of(mapping))));
-        return retained(own, (_, ofHost) -> !ofHost.isEmpty());
+        SortedMap<String, SortedMap<Integer, Mapping>> own = new TreeMap<>();
+        ofOwnHosts(state.mappings())
+                .forEach((host, all) -> {
+                    var ofHost = new TreeMap<>(all);
+                    ofHost.values()
+                            .removeIf(mapping ->
+                                    !volumes.containsKey(mapping.volume())
+                                            || !isOwn(MappingTarget.of(mapping)));
+                    ofHost.replaceAll((lun, mapping) ->
+                            new Mapping(
+                                    host,
+                                    mapping.volume(),
+                                    lun,
+                                    mapping.group().map(Projects::localName)));
+                    if (!ofHost.isEmpty()) {
+                        own.put(host, Collections.unmodifiableSortedMap(ofHost));
+                    }
+                });
+        return own;
     }
 
     private SortedMap<String, HostGroup> hostGroups() {
-        var own = new TreeMap<>(retained(state.hostGroups(), (name, _) -> isOwn(name)));
+        var own = byLocalName(state.hostGroups());
         own.replaceAll((name, group) ->
                 new HostGroup(
                         name,
@@ -127,16 +148,24 @@ public final class ProjectView {
         return own;
     }
 
+    private SortedMap<String, SnapshotSchedule> schedules() {
+        var own = byLocalName(state.schedules());
+        own.replaceAll((name, schedule) -> schedule.named(name));
+        return Collections.unmodifiableSortedMap(own);
+    }
+
     private MappingBook mappingBook() {
         MappingBook book = state.mappingBook();
         var modes = new TreeMap<>(ofOwnVolumes(book.modes()));
-        modes.replaceAll((_, ofVolume) -> retained(ofVolume, (target, _) -> isOwn(target)));
+        modes.replaceAll((_, ofVolume) ->
+                Collections.unmodifiableSortedMap(
+                        withKeys(
+                                retained(ofVolume, (target, _) -> isOwn(target)),
+                                target -> target.renamed(Projects::localName))));
         return new MappingBook(
                 retained(modes, (_, ofVolume) -> !ofVolume.isEmpty()),
                 ownHosts(book.fencedHosts()),
-                retained(
-                        book.freedLuns(),
-                        (host, _) -> state.hosts().containsKey(host) && isOwnHost(host)),
+                ofOwnHosts(book.freedLuns()),
                 ofOwnVolumes(book.snapshotViews()));
     }
 
@@ -153,29 +182,58 @@ public final class ProjectView {
     }
 
     private boolean isOwn(String name) {
-        return Projects.projectOf(name).equals(project);
+        return Projects.isIn(name, project);
     }
 
     private boolean isOwn(MappingTarget target) {
         return switch (target.kind()) {
-            case HOST -> isOwnHost(target.name());
+            case HOST -> state.projects().ofHost(target.name()).equals(project);
             case GROUP -> isOwn(target.name());
             case ANY_HOST -> true;
         };
     }
 
     private boolean isOwnHost(String host) {
-        return state.projects().ofHost(host).equals(project);
+        return hosts.contains(host);
     }
 
-    private SortedSet<String> ownHosts(SortedSet<String> hosts) {
-        var own = new TreeSet<>(hosts);
-        own.removeIf(host -> !isOwnHost(host));
+    private SortedSet<String> ownHosts(SortedSet<String> some) {
+        var own = new TreeSet<>(some);
+        own.retainAll(hosts);
         return Collections.unmodifiableSortedSet(own);
     }
 
     private <V> SortedMap<VolumeId, V> ofOwnVolumes(SortedMap<VolumeId, V> map) {
-        return retained(map, (volume, _) -> volumes.containsKey(volume));
+        return restricted(map, volumes.keySet());
+    }
+
+    private <V> SortedMap<String, V> ofOwnHosts(SortedMap<String, V> map) {
+        return restricted(map, hosts);
+    }
+
+    /** Scans the smaller of the two, so that other projects' entries do not add to the cost. */
+    private static <K, V> SortedMap<K, V> restricted(SortedMap<K, V> map, Set<K> keys) {
+        if (map.size() <= keys.size()) {
+            return retained(map, (key, _) -> keys.contains(key));
+        }
+        SortedMap<K, V> kept = new TreeMap<>();
+        for (K key : keys) {
+            V value = map.get(key);
+            if (value != null) {
+                kept.put(key, value);
+            }
+        }
+        return Collections.unmodifiableSortedMap(kept);
+    }
+
+    private <V> SortedMap<String, V> byLocalName(SortedMap<String, V> map) {
+        return withKeys(retained(map, (name, _) -> isOwn(name)), Projects::localName);
+    }
+
+    private static <K, V> SortedMap<K, V> withKeys(SortedMap<K, V> map, UnaryOperator<K> change) {
+        SortedMap<K, V> changed = new TreeMap<>();
+        map.forEach((key, value) -> changed.put(change.apply(key), value));
+        return changed;
     }
 
     private static <K, V> SortedMap<K, V> retained(SortedMap<K, V> map, BiPredicate<K, V> isKept) {

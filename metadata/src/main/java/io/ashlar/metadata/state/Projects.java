@@ -1,6 +1,8 @@
 package io.ashlar.metadata.state;
 
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 
 /**
@@ -34,6 +36,11 @@ public record Projects(SortedMap<String, Project> all, SortedMap<String, String>
         return name.substring(0, Math.max(0, name.indexOf(SEPARATOR)));
     }
 
+    /** Whether {@link #projectOf} gives this project. */
+    static boolean isIn(String name, String project) {
+        return Math.max(0, name.indexOf(SEPARATOR)) == project.length() && name.startsWith(project);
+    }
+
     /** The name without its project. */
     public static String localName(String name) {
         return name.substring(name.indexOf(SEPARATOR) + 1);
@@ -55,11 +62,18 @@ public record Projects(SortedMap<String, Project> all, SortedMap<String, String>
         return hosts.getOrDefault(host, "");
     }
 
+    /** The number of hosts of each project that has any. */
+    public Map<String, Long> hostCounts() {
+        Map<String, Long> counts = new HashMap<>();
+        hosts.values().forEach(project -> counts.merge(project, 1L, Long::sum));
+        return counts;
+    }
+
     public Projects withAll(SortedMap<String, Project> others) {
-        return new Projects(Collections.unmodifiableSortedMap(others), hosts);
+        return new Projects(SortedMaps.copyOf(others), hosts);
     }
 
     public Projects withHosts(SortedMap<String, String> others) {
-        return new Projects(all, Collections.unmodifiableSortedMap(others));
+        return new Projects(all, SortedMaps.copyOf(others));
     }
 }

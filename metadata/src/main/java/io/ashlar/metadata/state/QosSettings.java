@@ -3,7 +3,6 @@ package io.ashlar.metadata.state;
 import io.ashlar.common.VolumeId;
 import java.util.Collections;
 import java.util.SortedMap;
-import java.util.TreeMap;
 
 /**
  * The limits of all volumes and pools that have any. Immutable.
@@ -38,12 +37,6 @@ public record QosSettings(
         if (map.getOrDefault(key, QosLimits.NONE).equals(limits)) {
             return map;
         }
-        TreeMap<K, QosLimits> copy = new TreeMap<>(map);
-        if (limits.isNone()) {
-            copy.remove(key);
-        } else {
-            copy.put(key, limits);
-        }
-        return Collections.unmodifiableSortedMap(copy);
+        return limits.isNone() ? SortedMaps.without(map, key) : SortedMaps.with(map, key, limits);
     }
 }

@@ -104,6 +104,10 @@ public record SnapshotSchedule(
                 doneMillis);
     }
 
+    public SnapshotSchedule named(String other) {
+        return new SnapshotSchedule(other, volumes, everySeconds, atSeconds, keep, doneMillis);
+    }
+
     /** A copy with another last handled time, which may be earlier if a clock was ahead. */
     public SnapshotSchedule done(long millis) {
         return new SnapshotSchedule(name, volumes, everySeconds, atSeconds, keep, millis);

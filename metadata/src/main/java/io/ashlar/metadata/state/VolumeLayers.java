@@ -119,17 +119,18 @@ public record VolumeLayers(
         return all;
     }
 
-    /** Whether it, a snapshot or a copy point has a span of that volume below its own layers. */
-    public boolean mentions(VolumeId volume) {
-        if (ControlState.dependsOn(below, volume, 0)) {
-            return true;
-        }
-        for (SnapshotRecord snapshot : snapshots.values()) {
-            if (ControlState.dependsOn(snapshot.below(), volume, 0)) {
-                return true;
-            }
-        }
-        return copyPoints.values().stream().anyMatch(point -> point.dependsOn(volume));
+    /** The volumes with a span below its own layers, or below those of a snapshot or copy point. */
+    Set<VolumeId> mentioned() {
+        Set<VolumeId> volumes = new HashSet<>();
+        below.forEach(span -> volumes.add(span.volume()));
+        snapshots
+                .values()
+                .forEach(each -> each.below().forEach(span -> volumes.add(span.volume())));
+        copyPoints
+                .values()
+                .forEach(each ->
+                        each.contents().below().forEach(span -> volumes.add(span.volume())));
+        return volumes;
     }
 
     /** Replaces the spans of the volume, its snapshots and its copy points by equivalent ones. */

@@ -150,6 +150,16 @@ public record VolumeRecord(
         return traits.isDeleted();
     }
 
+    /** Whether it is deleted and has no snapshots, so that only its clones keep it. */
+    public boolean isDeletedAncestor() {
+        return isDeleted() && layers.snapshots().isEmpty();
+    }
+
+    /** Empty if it is in no project. */
+    public String project() {
+        return Projects.projectOf(name);
+    }
+
     /** The same volume with other traits. */
     public VolumeRecord with(VolumeTraits newTraits) {
         Draft next = new Draft(this);

@@ -10,6 +10,7 @@ import static io.ashlar.metadata.command.Outcome.Reason.IN_USE;
 import static io.ashlar.metadata.command.Outcome.Reason.NOT_FOUND;
 import static io.ashlar.metadata.command.Outcome.Reason.STALE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ashlar.common.ChapSecrets;
 import io.ashlar.common.NodeId;
@@ -19,6 +20,7 @@ import io.ashlar.common.crypt.ClusterKeys;
 import io.ashlar.common.crypt.SealedChap;
 import io.ashlar.metadata.state.CachedWrites;
 import io.ashlar.metadata.state.Compression;
+import io.ashlar.metadata.state.ControlState;
 import io.ashlar.metadata.state.Durability;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobRecord;
@@ -31,8 +33,8 @@ import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.QosLimits;
 import io.ashlar.metadata.state.QosSettings;
 import io.ashlar.metadata.state.VolumeRecord;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -486,9 +488,21 @@ class ControlStateMachineTest {
 
     @Test
     void statesCannotBeChangedFromOutside() {
-        assertThat(Collections.unmodifiableSortedMap(cluster.state().nodes()).getClass())
-                .isEqualTo(cluster.state().nodes().getClass());
-        assertThat(cluster.state().placementGroups().getClass())
-                .isEqualTo(cluster.state().nodes().getClass());
+        cluster.applied(cluster.volume("v", -1));
+        cluster.applied(new Command.CreateHost("h"));
+        cluster.applied(new Command.MapVolume(new Mapping("h", new VolumeId(1), -1)));
+        ControlState state = cluster.state();
+        for (Map<?, ?> map :
+                List.of(
+                        state.nodes(),
+                        state.placementGroups(),
+                        state.volumes(),
+                        state.hosts(),
+                        state.mappings(),
+                        state.mappingsOf("h"))) {
+            assertThatThrownBy(map::clear).isInstanceOf(UnsupportedOperationException.class);
+            assertThatThrownBy(() -> map.values().removeIf(_ -> true))
+                    .isInstanceOf(UnsupportedOperationException.class);
+        }
     }
 }

@@ -1,0 +1,62 @@
+package io.ashlar.metadata.state;
+
+import io.ashlar.common.VolumeId;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * An immutable sorted map whose values refer to volumes, with an index from each volume to the keys
+ * that refer to it. The first query builds the index, and updates maintain it from then on.
+ */
+final class MapByVolume<K extends Comparable<? super K>, V> extends ForwardingSortedMap<K, V> {
+    private final Function<V, Set<VolumeId>> volumes;
+    private volatile @Nullable Index<VolumeId, K> index;
+
+    private MapByVolume(
+            TreePMap<K, V> entries,
+            Function<V, Set<VolumeId>> volumes,
+            @Nullable Index<VolumeId, K> index) {
+        super(entries);
+        this.volumes = volumes;
+        this.index = index;
+    }
+
+    /**
+     * @param volumes those that a value refers to; ignored if the map already is of this type
+     */
+    static <K extends Comparable<? super K>, V> MapByVolume<K, V> of(
+            SortedMap<K, V> map, Function<V, Set<VolumeId>> volumes) {
+        return map instanceof MapByVolume<K, V> same
+                ? same
+                : new MapByVolume<>(TreePMap.fromSortedMap(map), volumes, null);
+    }
+
+    SortedSet<K> keysOf(VolumeId volume) {
+        Index<VolumeId, K> known = index;
+        if (known == null) {
+            known = new Index<>();
+            for (Entry<K, V> entry : entrySet()) {
+                known = known.updated(entry.getKey(), Set.of(), volumesOf(entry.getValue()));
+            }
+            index = known;
+        }
+        return known.keysWith(volume);
+    }
+
+    /** Null removes the key. */
+    MapByVolume<K, V> with(K key, @Nullable V value) {
+        Index<VolumeId, K> known = index;
+        return new MapByVolume<>(
+                value == null ? entries.minus(key) : entries.plus(key, value),
+                volumes,
+                known == null ? null : known.updated(key, volumesOf(get(key)), volumesOf(value)));
+    }
+
+    private Set<VolumeId> volumesOf(@Nullable V value) {
+        return value == null ? Set.of() : volumes.apply(value);
+    }
+}

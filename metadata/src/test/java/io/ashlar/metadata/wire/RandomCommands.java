@@ -1,0 +1,505 @@
+package io.ashlar.metadata.wire;
+
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
+import io.ashlar.common.ProcessId;
+import io.ashlar.common.RandomSource;
+import io.ashlar.common.Secret;
+import io.ashlar.common.VolumeId;
+import io.ashlar.common.crypt.CopyPointKey;
+import io.ashlar.metadata.command.AdminRequest;
+import io.ashlar.metadata.command.Command;
+import io.ashlar.metadata.command.Fixture;
+import io.ashlar.metadata.command.MirrorChange;
+import io.ashlar.metadata.state.BackupPolicy;
+import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.ExternalBase;
+import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.JobRecord;
+import io.ashlar.metadata.state.JobStamp;
+import io.ashlar.metadata.state.Limits;
+import io.ashlar.metadata.state.Mapping;
+import io.ashlar.metadata.state.MappingMode;
+import io.ashlar.metadata.state.MappingTarget;
+import io.ashlar.metadata.state.Mirror;
+import io.ashlar.metadata.state.MirrorPoint;
+import io.ashlar.metadata.state.ProjectAmounts;
+import io.ashlar.metadata.state.ProjectView;
+import io.ashlar.metadata.state.Projects;
+import io.ashlar.metadata.state.QosLimits;
+import io.ashlar.metadata.state.SnapshotSchedule;
+import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.metadata.state.VolumeTraits;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Random commands of administrators and tenants for a {@link Fixture#withPool} cluster. Unlike
+ * {@link Samples}, they refer to what the state has, so that most of them apply.
+ */
+public final class RandomCommands {
+    public static final List<String> PROJECTS = List.of("acme", "beta");
+    private static final ProcessId OWNER = Fixture.process(1, 10);
+    private static final CopyPointKey KEY = new CopyPointKey.Clear(Secret.of("k".repeat(32)));
+    private static final UUID STREAM = new UUID(9, 1);
+    private static final Mirror.Settings MIRRORING = new Mirror.Settings(60, 0, false);
+    private static final long MIB = 1 << 20;
+
+    private final RandomSource random;
+    private final Samples samples;
+
+    /** The state as the next command's sender sees it. */
+    private ControlState state = ControlState.initial();
+
+    private String project = "";
+
+    public RandomCommands(long seed) {
+        random = RandomSource.seeded(seed);
+        samples = new Samples(seed);
+    }
+
+    /** A command for this state, half of the time from a project if the state has projects. */
+    public Command next(ControlState whole) {
+        project = chance(2) ? pick(whole.projects().all().keySet(), "") : "";
+        state = project.isEmpty() ? whole : ProjectView.of(whole, project);
+        Command change = change();
+        if (chance(10)) {
+            change = new Command.KeepMappings(change);
+        }
+        if (!project.isEmpty()) {
+            change = new Command.InProject(project, change);
+        }
+        return switch (random.nextInt(30)) {
+            case 0 -> new Command.ConcludeRequest(request(), 200, text(Limits.ANSWER_MAX));
+            case 1, 2, 3, 4, 5, 6 -> new Command.Administer(request(), change);
+            default -> change;
+        };
+    }
+
+    private Command change() {
+        VolumeRecord volume = pick(state.volumes().values(), null);
+        int area = random.nextInt(project.isEmpty() ? 26 : 19);
+        if (volume == null || area < 2) {
+            return creation();
+        } else if (area < 6) {
+            return ofVolume(volume);
+        } else if (area < 10) {
+            return ofSnapshot(volume);
+        } else if (area < 12) {
+            return ofHost();
+        } else if (area < 16) {
+            return ofMapping(volume);
+        } else if (area < 18) {
+            return ofJob(volume);
+        } else if (area < 19) {
+            return ofImport(volume);
+        } else if (area < 21) {
+            return ofCluster();
+        }
+        return area < 22 ? ofBackup(volume) : ofMirror(volume);
+    }
+
+    private Command.CreateVolume plainVolume() {
+        return new Command.CreateVolume(
+                name("v", 12), "p", size(), 1 << 20, 512, 0, OWNER, chance(12) ? lun() : -1);
+    }
+
+    private Command creation() {
+        return switch (random.nextInt(8)) {
+            case 0 -> new Command.CreateLabeled(plainVolume(), labels());
+            case 1 -> new Command.CreateReplicatedVolume(plainVolume());
+            case 2 ->
+                    new Command.CreateEncryptedVolume(
+                            plainVolume(), BackupSamples.REPOSITORY.secrets());
+            case 3 ->
+                    chance(2)
+                            ? new Command.CreateForEveryHost(plainVolume())
+                            : new Command.CreateWithBase(
+                                    plainVolume(),
+                                    chance(2)
+                                            ? BackupSamples.BASE
+                                            : new ExternalBase.OfNbd("nbd://s/d", 512),
+                                    Fixture.STAMP);
+            default -> plainVolume();
+        };
+    }
+
+    private Command ofVolume(VolumeRecord volume) {
+        VolumeId id = volume.id();
+        long epoch = volume.accessEpoch();
+        return switch (random.nextInt(17)) {
+            case 0 -> new Command.DeleteVolume(id, epoch);
+            case 1 -> new Command.DeferVolumeDeletion(id, epoch, 5);
+            case 2 -> new Command.TrashVolume(id, epoch, 5);
+            case 3, 4 -> new Command.RestoreVolume(id, name("v", 12));
+            case 5 ->
+                    new Command.PurgeVolume(
+                            id,
+                            volume.traits().trashed().map(VolumeTraits.Trashed::millis).orElse(0L));
+            case 6 ->
+                    new Command.RenameVolume(
+                            id, chance(8) ? text(340) : volume.name(), name("v", 12));
+            case 7 -> new Command.GrowVolume(id, volume.bytes(), size());
+            case 8 ->
+                    new Command.ShrinkVolume(
+                            id, epoch, volume.bytes(), size(), chance(2) ? "" : snapshotName(), 5);
+            case 9 -> new Command.LabelVolume(id, labels(), new TreeSet<>(labels().keySet()));
+            case 10, 11 ->
+                    new Command.LimitVolume(
+                            id,
+                            new QosLimits(
+                                    100L * random.nextInt(4),
+                                    MIB * random.nextInt(3),
+                                    random.nextInt(3)));
+            case 12 -> new Command.ChangeReservations(id, epoch, ReservationSamples.change(random));
+            case 13 ->
+                    chance(2)
+                            ? new Command.HardenVolume(id, epoch)
+                            : new Command.FormatVolume(id, epoch, volume.layer());
+            case 14 -> new Command.TakeOwnership(id, epoch, OWNER);
+            case 15 ->
+                    new Command.SetSchedule(
+                            new SnapshotSchedule(
+                                    name("hourly", 2),
+                                    new TreeSet<>(List.of(id)),
+                                    3600,
+                                    0,
+                                    1 + random.nextInt(3),
+                                    0));
+            default -> new Command.DeleteSchedule(name("hourly", 2));
+        };
+    }
+
+    private Command ofSnapshot(VolumeRecord volume) {
+        VolumeId id = volume.id();
+        long epoch = volume.accessEpoch();
+        long layer = layer(volume);
+        return switch (random.nextInt(16)) {
+            case 0, 1, 2 -> snapshotOf(volume);
+            case 3 -> new Command.CreateLabeled(snapshotOf(volume), labels());
+            case 4 ->
+                    new Command.ChangeSnapshot(
+                            id, layer, Optional.of(snapshotName()), Optional.empty());
+            case 5, 6 ->
+                    new Command.ChangeSnapshot(id, layer, Optional.empty(), Optional.of(chance(2)));
+            case 7 -> new Command.DeleteSnapshot(id, layer);
+            case 8 -> new Command.DeferSnapshotDeletion(id, layer);
+            case 9 ->
+                    chance(2)
+                            ? new Command.Revert(id, epoch, layer)
+                            : new Command.RollBack(id, epoch, layer, snapshotName(), 5);
+            case 10 -> new Command.CloneVolume(name("v", 12), id, layer, OWNER, -1);
+            case 11 ->
+                    new Command.CreateClone(
+                            name("v", 12),
+                            id,
+                            chance(2) ? 0 : layer,
+                            epoch,
+                            STREAM,
+                            0,
+                            OWNER,
+                            -1,
+                            false,
+                            labels());
+            case 12 -> new Command.LabelSnapshot(id, layer, labels(), new TreeSet<>());
+            case 13 -> new Command.TakeCopyPoint(id, epoch, KEY);
+            case 14 ->
+                    new Command.EndCopyPoint(
+                            id, pick(volume.layers().copyPoints().keySet(), 1L), chance(2));
+            default -> new Command.JoinSpans(id, volume.pool(), 4, List.of());
+        };
+    }
+
+    private Command.TakeSnapshots snapshotOf(VolumeRecord volume) {
+        return Command.TakeSnapshots.at(
+                new TreeMap<>(Map.of(volume.id(), volume.accessEpoch())), snapshotName(), 5);
+    }
+
+    private Command ofHost() {
+        return switch (random.nextInt(12)) {
+            case 0, 1, 2 -> new Command.CreateHost("iqn.h" + random.nextInt(9));
+            case 3 -> new Command.DeleteHost(host());
+            case 4 -> new Command.SetNqn(host(), pick(state.nqns().keySet(), "nqn.n"), false);
+            case 5 -> new Command.SetNqn(host(), "nqn.\u20ac" + random.nextInt(6), true);
+            case 6, 7 -> new Command.FenceHost(host(), chance(2));
+            case 8 -> new Command.CreateHostGroup(name("g", 2));
+            case 9 ->
+                    chance(2)
+                            ? new Command.DeleteHostGroup(group())
+                            : new Command.LeaveHostGroup(group(), host());
+            default -> new Command.JoinHostGroup(group(), host());
+        };
+    }
+
+    private Command ofMapping(VolumeRecord volume) {
+        VolumeId id = volume.id();
+        MappingTarget target =
+                chance(10)
+                        ? MappingTarget.ANY_HOST
+                        : chance(3) ? MappingTarget.group(group()) : MappingTarget.host(host());
+        var mapping =
+                new Command.MapWithMode(
+                        target, id, lun(), new MappingMode(!chance(3), chance(4)), chance(2));
+        return switch (random.nextInt(12)) {
+            case 0, 1 -> new Command.MapVolume(new Mapping(host(), id, lun()));
+            case 2 -> new Command.MapVolumeToGroup(group(), id, lun());
+            case 3, 4 -> mapping;
+            case 5, 6 -> new Command.MapSnapshot(mapping, layer(volume), OWNER);
+            case 7 -> new Command.UnmapVolumeFromGroup(group(), id);
+            case 8 ->
+                    chance(3)
+                            ? new Command.MapToEveryHost(id, lun())
+                            : new Command.UnmapFromEveryHost(id);
+            default -> new Command.UnmapVolume(host(), id);
+        };
+    }
+
+    private Command ofJob(VolumeRecord volume) {
+        JobRecord job = pick(state.jobs().open().toList(), null);
+        var stamp = new JobStamp(new NodeId(1), 5, !chance(4));
+        if (job == null || chance(3)) {
+            return new Command.StartJob(
+                    switch (random.nextInt(5)) {
+                        case 0 ->
+                                JobKind.MovePool.to(
+                                        volume.id(), pick(state.pools().keySet(), 1), 0);
+                        case 1 -> new JobKind.Scrub(Optional.of(volume.id()), false);
+                        default -> new JobKind.Flatten(volume.id(), volume.layers().since());
+                    },
+                    stamp);
+        }
+        if (chance(3) || !project.isEmpty()) {
+            return new Command.ChangeJob(
+                    job.id(), pick(List.of(Command.ChangeJob.Wish.values()), null), stamp);
+        }
+        PgId group =
+                pick(
+                        state.placementGroups().keySet().stream()
+                                .filter(job.left()::contains)
+                                .toList(),
+                        new PgId(1, 0));
+        if (job.kind() instanceof JobKind.MovePool move) {
+            VolumeRecord moving = state.volumes().getOrDefault(move.volume(), volume);
+            return move.copying() == 0
+                    ? new Command.FreezeForMove(job.id(), moving.accessEpoch(), KEY, chance(2))
+                    : new Command.FinishLayer(job.id(), group, move.copying());
+        }
+        return chance(4)
+                ? new Command.AdvanceJob(
+                        job.id(),
+                        job.index(),
+                        pick(List.of(JobRecord.State.values()), null),
+                        0,
+                        job.total(),
+                        text(Limits.NOTE_MAX),
+                        stamp)
+                : new Command.FinishGroup(job.id(), group);
+    }
+
+    private Command ofImport(VolumeRecord any) {
+        VolumeRecord volume =
+                state.volumes().get(pick(state.imports().running().keySet(), any.id()));
+        VolumeId id = volume.id();
+        long epoch = volume.accessEpoch();
+        return switch (random.nextInt(4)) {
+            case 0 -> new Command.BeginImport(any.id(), any.accessEpoch(), STREAM, layer(any));
+            case 1 -> new Command.NoteImport(id, STREAM, true, 0);
+            case 2 -> new Command.FinishImport(id, epoch, STREAM, snapshotName(), STREAM, 5);
+            default -> new Command.CancelImport(id, epoch, STREAM);
+        };
+    }
+
+    private Command ofCluster() {
+        String name = pick(PROJECTS, "");
+        var quotas = new ProjectAmounts(quota(16 * MIB), quota(6), quota(6), quota(4));
+        return switch (random.nextInt(8)) {
+            case 0, 1 -> new Command.CreateProject(name, quotas);
+            case 2 ->
+                    chance(3)
+                            ? new Command.DeleteProject(name)
+                            : new Command.SetQuotas(name, quotas);
+            case 3 -> new Command.AssignHost(name, host(), chance(2));
+            case 4 ->
+                    new Command.CreatePool(
+                            "q",
+                            3,
+                            2,
+                            List.of(state.placementGroups().firstEntry().getValue().placement()));
+            default -> sample();
+        };
+    }
+
+    /** Any command of format version 1 that leaves the owner and the version as they are. */
+    private Command sample() {
+        Command command = samples.command();
+        return switch (command) {
+            case Command.RegisterNode _,
+                    Command.ReturnNode _,
+                    Command.Announce _,
+                    Command.SetAdminState _,
+                    Command.ReplaceNode _,
+                    Command.StartJob _,
+                    Command.FinalizeUpgrade _,
+                    Command.Administer _,
+                    Command.ConcludeRequest _ ->
+                    sample();
+            default -> command;
+        };
+    }
+
+    private Command ofBackup(VolumeRecord volume) {
+        BackupPolicy policy = pick(state.backups().policies().values(), null);
+        if (state.backups().repositories().isEmpty()) {
+            return new Command.SetBackupRepository(BackupSamples.REPOSITORY, Optional.empty());
+        } else if (policy == null || chance(4)) {
+            return BackupSamples.policy(volume.id());
+        }
+        Command.SetBackupStatus status = BackupSamples.status(policy.revision());
+        return switch (random.nextInt(8)) {
+            case 0 -> new Command.DeleteBackupPolicy(policy.name());
+            case 1 -> new Command.DeleteBackupRepository(BackupSamples.REPOSITORY.name());
+            case 2, 3 -> status;
+            default ->
+                    new Command.BeginBackup(
+                            status,
+                            snapshotOf(state.volumes().get(pick(policy.volumes(), volume.id()))));
+        };
+    }
+
+    private Command ofMirror(VolumeRecord volume) {
+        Mirror mirror = pick(state.mirrors().all().values(), null);
+        SortedMap<VolumeId, UUID> one = new TreeMap<>(Map.of(volume.id(), id()));
+        if (state.mirrors().peers().isEmpty()) {
+            return new Command.SetMirrorPeer(
+                    MirrorSamples.book(volume.id()).peers().firstEntry().getValue(),
+                    Optional.empty());
+        } else if (mirror == null || chance(12)) {
+            return new Command.CreateMirror(
+                    "m" + random.nextInt(2),
+                    id(),
+                    state.mirrors().peers().firstKey(),
+                    chance(2) ? one : new TreeMap<>(),
+                    "p",
+                    MIRRORING);
+        }
+        MirrorChange change = mirrorChange(mirror, one);
+        SortedMap<VolumeId, Long> held = new TreeMap<>();
+        if (change instanceof MirrorChange.BehindBarrier) {
+            mirror.volumes()
+                    .keySet()
+                    .forEach(id -> held.put(id, state.volumes().get(id).accessEpoch()));
+        }
+        return new Command.ChangeMirror(mirror.id(), 0, held, change);
+    }
+
+    private MirrorChange mirrorChange(Mirror mirror, SortedMap<VolumeId, UUID> one) {
+        Optional<UUID> point =
+                Optional.ofNullable(pick(mirror.points(), null)).map(MirrorPoint::id);
+        SortedMap<VolumeId, Long> sizes = new TreeMap<>();
+        mirror.volumes().keySet().forEach(id -> sizes.put(id, size()));
+        return switch (random.nextInt(20)) {
+            case 0 -> new MirrorChange.SetVolumes(one);
+            case 1 -> new MirrorChange.AddCopy(id(), plainVolume());
+            case 2, 3, 4 -> new MirrorChange.TakePoint(id(), 5);
+            case 5 -> new MirrorChange.Acknowledge(point);
+            case 6, 7, 8 ->
+                    new MirrorChange.Begin(
+                            new Mirror.Transfer(STREAM, id(), 5, point, Mirror.Cursor.START),
+                            sizes,
+                            chance(2) ? new TreeSet<>(sizes.keySet()) : new TreeSet<>());
+            case 9 -> new MirrorChange.Progress(STREAM, Mirror.Cursor.START, 5);
+            case 10, 11 -> new MirrorChange.Finish(STREAM, 5);
+            case 12 -> new MirrorChange.Demote(id(), 5);
+            case 13 -> chance(2) ? new MirrorChange.Release() : new MirrorChange.Follow();
+            case 14 -> new MirrorChange.Promote(mirror.role());
+            case 15 -> new MirrorChange.Resync(id(), 5);
+            case 16 -> new MirrorChange.Rehearse("-r" + random.nextInt(2));
+            case 17 -> new MirrorChange.Note(new Mirror.Problems(false, text(300), ""));
+            case 18 -> new MirrorChange.Verify(Mirror.Verification.NONE);
+            default -> new MirrorChange.Delete(mirror.role());
+        };
+    }
+
+    private AdminRequest request() {
+        return new AdminRequest(
+                chance(2) ? "" : "key" + random.nextInt(2000),
+                0,
+                1,
+                new NodeId(1),
+                5,
+                text(Limits.ADDRESS_MAX),
+                text(Limits.NAME_MAX),
+                text(Limits.AUDIT_TEXT_MAX),
+                "",
+                project.isEmpty() ? "root" : Projects.qualified(project, "ci"));
+    }
+
+    /** Mostly short; otherwise of the full length, in characters that take the most bytes. */
+    private String text(int length) {
+        return chance(4) ? "\u20ac".repeat(length) : "t";
+    }
+
+    /** An administrator's name may be in a project. */
+    private String name(String prefix, int count) {
+        String name = prefix + random.nextInt(count);
+        return project.isEmpty() && chance(3) ? Projects.qualified(pick(PROJECTS, ""), name) : name;
+    }
+
+    private SortedMap<String, String> labels() {
+        return chance(2)
+                ? Collections.emptySortedMap()
+                : new TreeMap<>(
+                        Map.of(
+                                "k" + random.nextInt(40),
+                                "v".repeat(random.nextInt(Limits.NAME_MAX + 2))));
+    }
+
+    private String snapshotName() {
+        return "s" + random.nextInt(8);
+    }
+
+    private long layer(VolumeRecord volume) {
+        return pick(volume.layers().snapshots().keySet(), 1L);
+    }
+
+    private String host() {
+        return pick(state.hosts().keySet(), "iqn.none");
+    }
+
+    private String group() {
+        return pick(state.hostGroups().keySet(), "none");
+    }
+
+    private int lun() {
+        return chance(2) ? -1 : random.nextInt(6);
+    }
+
+    private long size() {
+        return MIB * (1 + random.nextInt(4));
+    }
+
+    private long quota(long small) {
+        return chance(2) ? ProjectAmounts.UNLIMITED : small;
+    }
+
+    private UUID id() {
+        return new UUID(1, random.nextLong());
+    }
+
+    private boolean chance(int oneIn) {
+        return random.nextInt(oneIn) == 0;
+    }
+
+    private <T> T pick(Collection<T> from, T otherwise) {
+        return from.isEmpty()
+                ? otherwise
+                : from.stream().skip(random.nextInt(from.size())).findFirst().orElseThrow();
+    }
+}
