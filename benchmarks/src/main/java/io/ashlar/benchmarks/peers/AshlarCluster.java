@@ -305,7 +305,7 @@ final class AshlarCluster {
         return status().path("placementGroups");
     }
 
-    private long pid(int node) {
+    long pid(int node) {
         Path file = directory.resolve("node" + node).resolve("pid");
         try {
             return Long.parseLong(Files.readString(file).split(" ", -1)[0]);

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
@@ -29,6 +31,18 @@ final class BackupBenchmark implements Runnable {
     @Option(names = "--gibibytes", split = ",", description = "The volumes' sizes; default: 1,10.")
     private List<Integer> sizes = List.of(1, 10);
 
+    @Option(names = "--nodes", description = "1 or 3; default: 1.")
+    private int nodes = 1;
+
+    @Option(names = "--build", description = "Another source tree to measure, which must be built.")
+    private @Nullable Path build;
+
+    @Option(names = "--profile", description = "A directory for a JFR recording of each node.")
+    private @Nullable Path profile;
+
+    @Option(names = "--full-only", description = "Measure only the full backup.")
+    private boolean isFullOnly;
+
     public static void main(String[] arguments) {
         System.exit(Programs.run(new BackupBenchmark(), arguments));
     }
@@ -36,18 +50,33 @@ final class BackupBenchmark implements Runnable {
     @Override
     public void run() {
         Path home = Path.of(System.getProperty("ashlar.home", "")).toAbsolutePath();
+        Path measured = build == null ? home : build.toAbsolutePath();
+        List<String> options = new ArrayList<>(List.of("--nodes", Integer.toString(nodes)));
+        if (profile != null) {
+            options.add(
+                    "--jvm-option=-XX:StartFlightRecording=settings=profile,filename="
+                            + profile.toAbsolutePath().resolve("node-%p.jfr"));
+        }
         for (int gibibytes : sizes) {
             try (Workplace place = new Workplace(home)) {
                 Path data = place.directory().resolve("s3");
-                place.start(
-                        "s3",
-                        List.of(
-                                "env",
-                                "AWS_SECRET_ACCESS_KEY=" + SECRET,
-                                home + "/bin/s3-server",
-                                data.toString(),
-                                Integer.toString(S3_PORT)));
-                var run = new Run(place, new AshlarCluster(place, 1));
+                Process server =
+                        place.start(
+                                "s3",
+                                List.of(
+                                        "env",
+                                        "AWS_SECRET_ACCESS_KEY=" + SECRET,
+                                        home + "/bin/s3-server",
+                                        data.toString(),
+                                        Integer.toString(S3_PORT)));
+                var cluster = new AshlarCluster(place, measured, 1, 0, "", options);
+                var run =
+                        new Run(
+                                place,
+                                cluster,
+                                IntStream.rangeClosed(1, nodes).mapToObj(cluster::pid).toList(),
+                                server.pid(),
+                                isFullOnly);
                 Workplace.await(
                         "the S3 server is ready",
                         LIMIT,
@@ -55,13 +84,21 @@ final class BackupBenchmark implements Runnable {
                         () -> place.said("s3"));
                 run.addRepository();
                 run.measure("warm-up", WARM_UP_MEBIBYTES);
-                System.out.println(gibibytes + " GiB, " + SourceTree.version(place, home));
+                System.out.println(gibibytes + " GiB, " + SourceTree.version(place, measured));
                 run.measure("measured", gibibytes << 10).forEach(System.out::println);
             }
         }
     }
 
-    private record Run(Workplace place, AshlarCluster cluster) {
+    /**
+     * @param pids of the nodes
+     */
+    private record Run(
+            Workplace place,
+            AshlarCluster cluster,
+            List<Long> pids,
+            long serverPid,
+            boolean isFullOnly) {
         void addRepository() {
             String key = "ashlar-backup-key-1:" + "0".repeat(64);
             cluster.request(
@@ -98,7 +135,6 @@ final class BackupBenchmark implements Runnable {
                     row(
                             "write from a host (qemu-img)",
                             mebibytes,
-                            volume,
                             () ->
                                     qemuImg(
                                             "convert",
@@ -117,7 +153,6 @@ final class BackupBenchmark implements Runnable {
                     row(
                             "full backup",
                             mebibytes,
-                            volume,
                             () -> {
                                 cluster.request(
                                         "PUT",
@@ -131,6 +166,9 @@ final class BackupBenchmark implements Runnable {
                                                 0));
                                 awaitIdle(policy);
                             }));
+            if (isFullOnly) {
+                return rows;
+            }
             qemuImg(
                     "bench",
                     "-w",
@@ -151,7 +189,6 @@ final class BackupBenchmark implements Runnable {
                     row(
                             "incremental, " + CHANGES + " scattered blocks",
                             0,
-                            volume,
                             () -> {
                                 cluster.request("POST", policy + "/run", Map.of());
                                 awaitIdle(policy);
@@ -160,7 +197,6 @@ final class BackupBenchmark implements Runnable {
                     row(
                             "verification",
                             mebibytes,
-                            volume,
                             () -> {
                                 cluster.request("POST", policy + "/verify", Map.of());
                                 awaitIdle(policy);
@@ -184,13 +220,11 @@ final class BackupBenchmark implements Runnable {
                     row(
                             "restore, until it is complete",
                             mebibytes,
-                            volume,
                             () -> {
                                 rows.add(
                                         row(
                                                 "restore, until the first read",
                                                 0,
-                                                volume,
                                                 () -> {
                                                     cluster.request(
                                                             "POST",
@@ -268,16 +302,24 @@ final class BackupBenchmark implements Runnable {
                     () -> "");
         }
 
+        private static double cpuSeconds(List<Long> pids) {
+            return pids.stream()
+                            .flatMap(pid -> ProcessHandle.of(pid).stream())
+                            .flatMap(process -> process.info().totalCpuDuration().stream())
+                            .mapToLong(Duration::toMillis)
+                            .sum()
+                    / 1e3;
+        }
+
         /** Times the work, and reports the highest resident set of any node since it began. */
-        private String row(String what, int mebibytes, Store volume, Runnable work) {
-            List<Path> nodes =
-                    volume.processes().stream()
-                            .map(pid -> Path.of("/proc", pid.toString()))
-                            .toList();
+        private String row(String what, int mebibytes, Runnable work) {
+            List<Path> nodes = pids.stream().map(pid -> Path.of("/proc", pid.toString())).toList();
             try {
                 for (Path node : nodes) {
                     Files.writeString(node.resolve("clear_refs"), "5");
                 }
+                double nodesBefore = cpuSeconds(pids);
+                double serverBefore = cpuSeconds(List.of(serverPid));
                 long begun = System.nanoTime();
                 work.run();
                 double seconds = (System.nanoTime() - begun) / 1e9;
@@ -295,11 +337,13 @@ final class BackupBenchmark implements Runnable {
                 String rate = mebibytes == 0 ? "" : Math.round(mebibytes / seconds) + " MiB/s";
                 return String.format(
                         Locale.ROOT,
-                        "%-36s %7.1f s %10s %6d MiB resident",
+                        "%-36s %7.1f s %10s %6d MiB resident, CPU: nodes %.1f s, S3 %.1f s",
                         what,
                         seconds,
                         rate,
-                        peak);
+                        peak,
+                        cpuSeconds(pids) - nodesBefore,
+                        cpuSeconds(List.of(serverPid)) - serverBefore);
             } catch (IOException e) {
                 throw new BenchmarkException("a node has ended: " + e.getMessage());
             }
