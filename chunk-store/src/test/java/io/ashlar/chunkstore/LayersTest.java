@@ -15,10 +15,13 @@ import io.ashlar.common.VolumeId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,36 @@ class LayersTest {
 
     private static BlockRange in(VolumeId volume, long layer, int first, int count) {
         return new BlockRange(new ChunkId(volume, layer, 3), first, count);
+    }
+
+    @Test
+    void aReadThatKeepsMeetingTrimsDoesNotFailTheDevice() {
+        // Protects a disk from being replaced because a merge raced with a read.
+        Blocks contents = TestDevice.blocks(1, 5);
+        write(LogEntry.Kind.WRITE, in(VOLUME, 2, 0, 1), contents);
+        // Every further span widens the gap between the lookup and the read.
+        List<LayerSpan> layers = new ArrayList<>(List.of(new LayerSpan(VOLUME, 2, 1 << 20)));
+        layers.addAll(Collections.nCopies(2_000, new LayerSpan(CLONE, 2, 2)));
+        AtomicBoolean isReading = new AtomicBoolean(true);
+        CompletableFuture<Void> merges =
+                CompletableFuture.runAsync(() -> {
+                    for (long layer = 2; isReading.get() && layer < 1 << 20; layer++) {
+                        device.writeCached(
+                                TestDevice.append(
+                                        ++sequence, in(VOLUME, layer + 1, 0, 1), contents),
+                                TestDevice.trim(++sequence, in(VOLUME, layer, 0, 1)));
+                    }
+                });
+        try {
+            for (int i = 0; i < 10; i++) {
+                assertThat(device.readLayers(layers, in(VOLUME, 1, 0, 1)).data())
+                        .isEqualTo(contents.data());
+            }
+        } finally {
+            isReading.set(false);
+            merges.join();
+        }
+        assertThat(device.device.failure()).isEmpty();
     }
 
     private void write(LogEntry.Kind kind, BlockRange range, Blocks contents) {

@@ -217,7 +217,7 @@ public final class RocksDevice implements ChunkDevice {
                         gate,
                         new Defragmenter(queue, gauge, config.clock()),
                         failure);
-        this.layerReader = new LayerReader(chunks, layerBitmaps, failure);
+        this.layerReader = new LayerReader(chunks, layerBitmaps, gate, failure);
         this.readThreads = new ReadThreads(config, file, isReadsFirst, queue, chunks, failure);
         this.dropped = new DroppedGroups(db, places, readOptions, payloads, sizes);
         this.keeper =

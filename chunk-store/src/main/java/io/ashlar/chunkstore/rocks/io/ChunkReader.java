@@ -185,12 +185,6 @@ public final class ChunkReader {
         }
     }
 
-    /** Waits until no commit is partly visible. */
-    void awaitCommit() {
-        gate.lock();
-        gate.unlock();
-    }
-
     /** Returns an upper bound on the chunk's block numbers. */
     private int endOf(PgId pg, ChunkId chunk) throws RocksDBException {
         int end = 0;

@@ -4,6 +4,7 @@ import io.ashlar.chunkstore.Blocks;
 import io.ashlar.chunkstore.ChunkLayers;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.chunkstore.rocks.db.Failure;
+import io.ashlar.chunkstore.rocks.index.IndexGate;
 import io.ashlar.chunkstore.rocks.index.LayerBitmaps;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
@@ -24,13 +25,15 @@ import org.rocksdb.RocksDBException;
 
 /** Reads through several layers. Used by the reader threads, each with its own scratch. */
 public final class LayerReader {
-    private static final int ATTEMPTS_MAX = 8;
 
     private final ChunkReader chunks;
     private final LayerBitmaps layerBitmaps;
+    private final IndexGate gate;
     private final Failure failure;
 
-    public LayerReader(ChunkReader chunks, LayerBitmaps layerBitmaps, Failure failure) {
+    public LayerReader(
+            ChunkReader chunks, LayerBitmaps layerBitmaps, IndexGate gate, Failure failure) {
+        this.gate = gate;
         this.failure = failure;
         this.chunks = chunks;
         this.layerBitmaps = layerBitmaps;
@@ -39,7 +42,7 @@ public final class LayerReader {
     /**
      * Starts {@link io.ashlar.chunkstore.ChunkDevice#readLayers}; the callback is as for {@link
      * ChunkReader#read}. A block may be trimmed between the bitmap lookup and the read, in which
-     * case the read is retried.
+     * case both are repeated while no commit can be published.
      */
     public void read(
             ChunkReader.Scratch scratch,
@@ -56,7 +59,7 @@ public final class LayerReader {
         private final List<LayerSpan> layers;
         private final BlockRange range;
         private final Consumer<ReadResult> done;
-        private int attempts;
+        private boolean isExclusive;
 
         LayeredRead(
                 ChunkReader.Scratch scratch,
@@ -74,10 +77,7 @@ public final class LayerReader {
         void attempt() {
             List<BlockRange> parts = List.of();
             try {
-                if (attempts++ == ATTEMPTS_MAX) {
-                    throw new IllegalStateException(
-                            "blocks listed in a layer's bitmap are missing");
-                }
+
                 parts = find(pg, layers, range);
             } catch (RocksDBException | RuntimeException | Error e) {
                 failure.set("reading " + range + " failed: " + e, e);
@@ -120,8 +120,7 @@ public final class LayerReader {
                     return;
                 }
                 if (found.hasAbsent()) {
-                    chunks.awaitCommit();
-                    attempt();
+                    onMissing();
                     return;
                 }
                 int at = parts.get(i).first() - range.first();
@@ -129,6 +128,23 @@ public final class LayerReader {
                 System.arraycopy(found.checksums(), 0, checksums, at, found.count());
             }
             done.accept(new ReadResult.Ok(new Blocks(Payload.of(data), checksums)));
+        }
+
+        /** The gate is held only for the index lookups; the pages are read afterwards. */
+        private void onMissing() {
+            if (isExclusive) {
+                String reason = "blocks that a layer's bitmap lists are missing in " + range;
+                failure.set(reason, new IllegalStateException(reason));
+                done.accept(failure.readResult());
+                return;
+            }
+            isExclusive = true;
+            gate.lock();
+            try {
+                attempt();
+            } finally {
+                gate.unlock();
+            }
         }
     }
 
