@@ -7,7 +7,7 @@ public enum Hold {
             "the state is older than the disks: if the volume or one of its snapshots was deleted"
                     + " since, it is incomplete now, and later changes of its size and mappings are undone."
                     + " It shows old blocks if it was rolled back, shrunk, formatted or flattened since,"
-                    + " or if it rested on a snapshot and was moved to another pool and back"),
+                    + " or if it rested on a snapshot and was moved to another pool and back. A flattened clone may show what its source wrote later"),
     NEWER_LAYERS(
             1,
             "it has writes in layers that the state does not know; they are included, which is"

@@ -5,13 +5,13 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Joins adjacent spans of one volume (docs/protocol.md, "Joined spans"). Two spans read the same as
@@ -35,7 +35,9 @@ public final class SpanJoins {
     }
 
     /**
-     * Returns the vacancies that reclaim will create and that allow a join.
+     * Returns the empty layers that reclaim will leave and that allow a join. Spans with different
+     * ends are not joined: a merge could then move blocks beyond the end of the lower one, where a
+     * recovery from an earlier state would hide them.
      *
      * @param readers as from {@link ControlState#readersOf}
      */
@@ -66,24 +68,18 @@ public final class SpanJoins {
         return needed.values().stream().limit(VACANCIES_MAX).toList();
     }
 
-    /** Splits the layers at every span's bounds, and finds the farthest end for each part. */
+    /** The runs of layers that lie between the spans. */
     private static List<LayerSpan> unreferenced(VolumeId volume, Set<LayerSpan> spans) {
-        TreeSet<Long> bounds = new TreeSet<>(Set.of(ChunkId.FIRST_LAYER));
-        for (LayerSpan span : spans) {
-            bounds.add(span.first());
-            bounds.add(span.last() + 1);
+        List<LayerSpan> gaps = new ArrayList<>();
+        long next = ChunkId.FIRST_LAYER;
+        for (LayerSpan span :
+                spans.stream().sorted(Comparator.comparingLong(LayerSpan::first)).toList()) {
+            if (span.first() > next) {
+                gaps.add(new LayerSpan(volume, next, span.first() - 1, 0, 0));
+            }
+            next = Math.max(next, span.last() + 1);
         }
-        TreeMap<Long, LayerSpan> parts = new TreeMap<>();
-        for (long first : bounds.headSet(bounds.last())) {
-            parts.put(
-                    first,
-                    new LayerSpan(volume, first, bounds.tailSet(first + 1).first() - 1, 0, 0));
-        }
-        for (LayerSpan span : spans) {
-            parts.subMap(span.first(), span.last() + 1)
-                    .replaceAll((_, part) -> endsBefore(part, span) ? endingAs(part, span) : part);
-        }
-        return parts.values().stream().filter(part -> part.endChunk() != Long.MAX_VALUE).toList();
+        return gaps;
     }
 
     /** Returns a reader's spans, newest first, with all possible joins made. */

@@ -11,6 +11,7 @@ import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Fixture;
 import io.ashlar.metadata.state.JobKind;
+import io.ashlar.metadata.state.Limits;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.metadata.state.SpanJoins;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -50,14 +51,29 @@ class VolumeHistoryTest {
     }
 
     @Test
-    void aShrinkIsForgottenOnceNothingReadsBeyondIt() {
+    void theEndOfAShrinkIsKeptAndEqualEndsAreJoined() {
+        // Protects a recovery from an earlier state, which hides what lies beyond that end.
         long bytes = volume(one).bytes();
-        cluster.applied(new Command.ShrinkVolume(one, 1, bytes, 8192, "whole", 0));
-        cluster.applied(join(one));
-        assertThat(spans(one)).hasSize(2);
-        cluster.applied(new Command.DeleteSnapshot(one, 1));
-        assertThat(join(one).vacancies()).containsExactly(new LayerSpan(one, 1, 1, 0, 2));
-        cluster.applied(join(one));
+        for (int i = 0; i < 2 * Limits.SPANS_MAX; i++) {
+            cluster.applied(new Command.ShrinkVolume(one, 1, bytes, 8192, "", 0));
+            cluster.applied(new Command.GrowVolume(one, 8192, bytes));
+            cluster.applied(join(one));
+        }
+        long newest = volume(one).layer();
+        assertThat(spans(one))
+                .containsExactly(
+                        new LayerSpan(one, newest, newest),
+                        new LayerSpan(one, 1, newest - 1, 0, 2));
+    }
+
+    @Test
+    void aJoinAcrossTheEndOfAShrinkIsStillApplied() {
+        // Protects the replay of a log that 0.4.0 wrote.
+        cluster.applied(new Command.ShrinkVolume(one, 1, volume(one).bytes(), 8192, "", 0));
+        Command.JoinSpans none = join(one);
+        cluster.applied(
+                new Command.JoinSpans(
+                        one, none.pool(), none.groups(), List.of(new LayerSpan(one, 1, 1, 0, 2))));
         assertThat(spans(one)).containsExactly(new LayerSpan(one, 1, 2));
     }
 

@@ -45,7 +45,9 @@ final class RandomAdministrator {
                     Action.WRITE,
                     Action.MOVE,
                     Action.MOVE,
-                    Action.SPLIT);
+                    Action.SPLIT,
+                    Action.SHRINK_AND_GROW,
+                    Action.ROTATE_SNAPSHOT);
 
     enum Action {
         WRITE,
@@ -60,7 +62,11 @@ final class RandomAdministrator {
         SHRINK,
         MOVE,
         FLATTEN,
-        SPLIT
+        SPLIT,
+        /** Hides the last slot by a shrink, grows again, and writes to the last chunk. */
+        SHRINK_AND_GROW,
+        /** Takes a snapshot and deletes it, as a schedule does; the layers are then merged. */
+        ROTATE_SNAPSHOT
     }
 
     static final class Model {
@@ -94,12 +100,15 @@ final class RandomAdministrator {
                 create();
             }
             VolumeId id = random.pick(List.copyOf(volumes.keySet()));
-            Model model = volumes.get(id);
-            Action action = random.pick(random.chance(0.45) ? FREQUENT : List.of(Action.values()));
-            if (perform(action, id, model) && action != Action.CREATE && action != Action.CLONE) {
-                model.actions.add(action);
-                steps.add(action + " " + id);
-            }
+            work(random.pick(random.chance(0.5) ? FREQUENT : List.of(Action.values())), id);
+        }
+    }
+
+    void work(Action action, VolumeId id) {
+        Model model = volumes.get(id);
+        if (perform(action, id, model) && action != Action.CREATE && action != Action.CLONE) {
+            model.actions.add(action);
+            steps.add(action + " " + id);
         }
     }
 
@@ -139,12 +148,45 @@ final class RandomAdministrator {
             case MOVE -> move(id) && (random.chance(0.5) || move(id));
             case FLATTEN -> flatten(volume);
             case SPLIT -> split(cluster.state().pools().get(volume.pool()));
+            case SHRINK_AND_GROW -> shrinkAndGrow(volume, model);
+            case ROTATE_SNAPSHOT -> rotateSnapshot(volume, model);
         };
     }
 
-    /** The first split follows the end of an upgrade, which a backup may lack too. */
-    private boolean split(Pool pool) {
+    /** Splits and joins of spans follow the end of an upgrade, which a backup may lack too. */
+    private void finalizeUpgrade() {
         cluster.administer(new Command.FinalizeUpgrade(FormatVersion.NEWEST.number()));
+    }
+
+    private boolean shrinkAndGrow(VolumeRecord volume, Model model) {
+        VolumeId id = volume.id();
+        int last = (int) volume.chunkCount() * SLOTS_PER_CHUNK - 1;
+        long bytes = volume.bytes() - CHUNK_BYTES + offsetOf(last);
+        write(id, model, last - 1);
+        if (!applies(
+                new Command.ShrinkVolume(id, volume.accessEpoch(), volume.bytes(), bytes, "", 0))) {
+            return false;
+        }
+        model.slots.remove(last);
+        model.actions.addAll(List.of(Action.SHRINK, Action.GROW));
+        cluster.administer(new Command.GrowVolume(id, bytes, volume.bytes()));
+        if (random.chance(0.8)) {
+            write(id, model, last);
+        }
+        return true;
+    }
+
+    private boolean rotateSnapshot(VolumeRecord volume, Model model) {
+        finalizeUpgrade();
+        boolean isTaken = perform(Action.SNAPSHOT, volume.id(), model);
+        model.actions.add(Action.SNAPSHOT);
+        cluster.administer(new Command.DeleteSnapshot(volume.id(), volume.layer()));
+        cluster.world.runFor(2 * SimWorld.SECOND);
+        return isTaken;
+    }
+
+    private boolean split(Pool pool) {
+        finalizeUpgrade();
         return pool.pgCount() < GROUPS_MAX
                 && applies(new Command.SplitPool(pool.id(), 2 * pool.pgCount()));
     }
@@ -163,7 +205,7 @@ final class RandomAdministrator {
         return applies(command);
     }
 
-    private boolean create() {
+    boolean create() {
         Pool pool = random.pick(List.copyOf(cluster.state().pools().values()));
         Command create =
                 new Command.CreateVolume(
@@ -273,7 +315,10 @@ final class RandomAdministrator {
     }
 
     void write(VolumeId id, Model model) {
-        int slot = randomSlot(id);
+        write(id, model, randomSlot(id));
+    }
+
+    private void write(VolumeId id, Model model, int slot) {
         Payload data =
                 Payload.of(ByteBuffer.allocate(Sizes.BLOCK_BYTES).putLong(++counter).array());
         cluster.request(() -> {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -64,6 +65,28 @@ final class SeededRecoveryTest {
         }
     }
 
+    @Test
+    void mergesAfterAnExportHideNoBlockBeyondAFormerEnd() {
+        // Protects a volume that was shrunk, grown and written before the export.
+        cluster = new RecoverableCluster(1);
+        administrator = new RandomAdministrator(cluster);
+        random = cluster.world.random().split();
+        administrator.create();
+        VolumeId id = administrator.volumes.firstKey();
+        Model model = administrator.volumes.get(id);
+        while (model.slots.size() < 2) {
+            administrator.work(Action.SHRINK_AND_GROW, id);
+        }
+        var backup = new StateBackup(cluster.state(), cluster.millis(), 1);
+
+        administrator.work(Action.ROTATE_SNAPSHOT, id);
+        cluster.killAll();
+        keepOnly(backup);
+        recoverAsDocumented();
+
+        assertThat(administrator.read(id)).isEqualTo(model.slots);
+    }
+
     private void note(String step) {
         administrator.steps.add(step);
     }
@@ -84,12 +107,16 @@ final class SeededRecoveryTest {
         administrator.work(random.nextInt(8));
         cluster.killAll();
         if (random.chance(0.5)) {
-            note("lose all logs and automatic backups");
-            exported = Optional.of(backup);
-            for (Node node : cluster.nodes) {
-                node.raftLog = Optional.empty();
-                node.backup = Optional.empty();
-            }
+            keepOnly(backup);
+        }
+    }
+
+    private void keepOnly(StateBackup export) {
+        note("lose all logs and automatic backups");
+        exported = Optional.of(export);
+        for (Node node : cluster.nodes) {
+            node.raftLog = Optional.empty();
+            node.backup = Optional.empty();
         }
     }
 
