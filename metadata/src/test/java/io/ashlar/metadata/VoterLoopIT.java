@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,7 @@ final class VoterLoopIT {
             shard.runFor(Duration.ofSeconds(1));
 
             cluster.stop(dead.value());
-            links = Links.INTACT.withSlow(List.of(leader), List.of());
+            links = Links.INTACT.withSlow(List.of(leader), List.of(), Set.of());
             shard.runFor(Duration.ofSeconds(2));
 
             await().atMost(Duration.ofSeconds(20))

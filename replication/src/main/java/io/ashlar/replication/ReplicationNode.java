@@ -96,7 +96,12 @@ public final class ReplicationNode implements BlockGroups {
             Shard livenessShard,
             Executor loader,
             Consumer<String> fatal) {
-        this.devices = new LocalDevices(transport.self().node(), rules, loader);
+        this.devices =
+                new LocalDevices(
+                        transport.self().node(),
+                        rules,
+                        loader,
+                        id -> latencies().slowness().isSlow(id));
         devices.forEach(this.devices::add);
         this.firstShard = shards.getFirst();
         this.livenessShard = livenessShard;

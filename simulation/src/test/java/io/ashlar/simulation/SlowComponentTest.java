@@ -5,19 +5,23 @@ import static io.ashlar.simulation.world.SimWorld.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.iscsi.SessionRules;
+import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.healing.HealingRules;
+import io.ashlar.metadata.state.ClusterSettings;
 import io.ashlar.metadata.state.PgConfig;
+import io.ashlar.metadata.state.Placement;
 import io.ashlar.replication.PgRules;
 import io.ashlar.replication.ReplicationNode;
 import io.ashlar.replication.SlowComponent;
 import io.ashlar.simulation.check.Operation;
 import io.ashlar.simulation.workload.HostStyle;
-import io.ashlar.simulation.world.SimControlLog;
 import io.ashlar.simulation.world.SimDisk;
-import io.ashlar.simulation.world.SimNetwork;
 import io.ashlar.volume.owner.FenceRules;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
@@ -32,6 +36,7 @@ final class SlowComponentTest {
     private static final NodeId OTHER = new NodeId(2);
     private static final long DETECTION = 30 * SECOND;
     private static final long REACTION = 10 * SECOND;
+    private static final long AWAY = 30 * SECOND;
     private static final long LONG = 120 * SECOND;
 
     private SimulatedCluster cluster;
@@ -80,21 +85,103 @@ final class SlowComponentTest {
     void onlyTheReplicasOfASlowDiskLeave() {
         // Protects the redundancy of the groups on the node's other disk.
         start(7, new Options.Cluster(3, 2, 3, 2, 4));
+        setAwayTime(10 * LONG);
         SimDisk disk = cluster.simNode(SLOW).disks().getFirst();
         List<PgConfig> before = List.copyOf(groups());
+        List<PgId> stored =
+                before.stream().map(PgConfig::id).filter(pg -> disk.lastSequence(pg) > 0).toList();
+        assertThat(stored).isNotEmpty();
         disk.slowDown(300 * MILLI);
+
         awaitNamed(new SlowComponent.Device(SLOW, disk.id()));
-        for (PgConfig group : before) {
-            assertThat(
-                            cluster.newest()
-                                    .placementGroups()
-                                    .get(group.id())
-                                    .members()
-                                    .containsKey(SLOW))
-                    .isEqualTo(!group.members().get(SLOW).device().equals(disk.id()));
-        }
+
+        assertThat(groups())
+                .allMatch(
+                        group -> isWholeWithout(group, disk, stored.contains(group.id()) ? 2 : 3));
         assertStable();
         healAndVerify();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 2, 3", "4, 1, 2"})
+    void aDiskThatStaysSlowIsReplacedAfterTheAwayTime(int nodes, int disks, int replicas) {
+        // Protects redundancy: its replicas are rebuilt on another disk, or else on another node.
+        SimDisk disk =
+                startWithSlowDisk(new Options.Cluster(nodes, disks, replicas, replicas - 1, 4));
+        assertThat(groups()).anyMatch(group -> group.members().size() < replicas);
+
+        assertThat(cluster.world().runUntil(() -> isWholeWithout(disk, replicas), AWAY + REACTION))
+                .isTrue();
+        healAndVerify();
+    }
+
+    @Test
+    void aDrainOfASlowDiskDoesNotWaitForTheAwayTime() {
+        // Protects an operator who wants to replace the disk: its replicas are not in sync.
+        SimDisk disk = startWithSlowDisk(new Options.Cluster(3, 2, 3, 2, 4));
+        cluster.log().applySurely(new Command.DrainDevice(SLOW, disk.id(), true));
+
+        assertThat(
+                        cluster.world()
+                                .runUntil(
+                                        () -> isWholeWithout(disk, 3) && disk.groups().isEmpty(),
+                                        REACTION))
+                .isTrue();
+    }
+
+    @Test
+    void newReplicasAvoidASlowDisk() {
+        // Protects a new pool from starting out degraded.
+        SimDisk disk = startWithSlowDisk(new Options.Cluster(3, 2, 3, 2, 4));
+        PgConfig first = groups().iterator().next();
+        PgId added = new PgId(cluster.newest().nextPoolId(), 0);
+        var placement = new Placement(OTHER, first.targets());
+        cluster.log()
+                .applySurely(
+                        new Command.CreatePool("new", 3, 2, Collections.nCopies(4, placement)));
+        cluster.world().runFor(REACTION);
+
+        assertThat(cluster.newest().groupsOf(added.pool()))
+                .allMatch(group -> isWholeWithout(group, disk, 3));
+    }
+
+    @Test
+    void theReplicasOfANodeWhoseOnlyDiskHasFailedAreRebuiltElsewhere() {
+        // Protects redundancy: the node still responds, so it is never away.
+        start(11, new Options.Cluster(4, 1, 2, 1, 4));
+        setAwayTime(AWAY);
+        SimDisk disk = cluster.simNode(SLOW).disks().getFirst();
+        disk.fail("I/O error");
+
+        assertThat(cluster.world().runUntil(() -> isWholeWithout(disk, 2), AWAY + 2 * REACTION))
+                .isTrue();
+    }
+
+    private SimDisk startWithSlowDisk(Options.Cluster shape) {
+        start(7, shape);
+        setAwayTime(AWAY);
+        SimDisk disk = cluster.simNode(SLOW).disks().getFirst();
+        disk.slowDown(300 * MILLI);
+        awaitNamed(new SlowComponent.Device(SLOW, disk.id()));
+        return disk;
+    }
+
+    private void setAwayTime(long nanos) {
+        ClusterSettings settings = cluster.newest().settings();
+        cluster.log()
+                .applySurely(
+                        new Command.ChangeSettings(
+                                settings, settings.withAway(Duration.ofNanos(nanos))));
+    }
+
+    private boolean isWholeWithout(SimDisk disk, int replicas) {
+        return groups().stream().allMatch(group -> isWholeWithout(group, disk, replicas));
+    }
+
+    private static boolean isWholeWithout(PgConfig group, SimDisk disk, int replicas) {
+        return group.members().size() == replicas
+                && group.members().values().stream()
+                        .noneMatch(member -> member.device().equals(disk.id()));
     }
 
     @Test
@@ -147,34 +234,14 @@ final class SlowComponentTest {
 
     /** Starts a cluster without latency spikes, and waits until its nodes have measurements. */
     private void start(long seed, Options.Cluster shape) {
-        Options drawn = Options.random(seed).on(shape).withPowerCut(false);
-        SimControlLog.Settings log = drawn.log();
+        Options calm = CalmOptions.of(seed, shape);
         cluster =
                 create(
                         seed,
-                        drawn.with(new SimNetwork.Settings(MILLI / 30, MILLI, 0, MILLI, 7, true))
-                                .with(
-                                        new SimDisk.Settings(
-                                                MILLI / 100,
-                                                MILLI / 5,
-                                                MILLI / 10,
-                                                MILLI,
-                                                0,
-                                                MILLI,
-                                                SimDisk.Flaw.NONE))
-                                .with(
-                                        new SimControlLog.Settings(
-                                                MILLI,
-                                                10 * MILLI,
-                                                0,
-                                                SECOND,
-                                                0,
-                                                3 * MILLI,
-                                                log.flaw()))
-                                .under(
-                                        drawn.load()
-                                                .from(HostStyle.MULTIPATH)
-                                                .busy(4, 100 * MILLI, 0.7, 30 * SECOND)));
+                        calm.under(
+                                calm.load()
+                                        .from(HostStyle.MULTIPATH)
+                                        .busy(4, 100 * MILLI, 0.7, 30 * SECOND)));
         cluster.world().runFor(22 * SECOND);
         cluster.convergence().await(LONG);
     }

@@ -12,6 +12,7 @@ import io.ashlar.metadata.command.Command;
 import io.ashlar.metadata.command.Outcome;
 import io.ashlar.metadata.planning.Links;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.VolumeRecord;
@@ -118,7 +119,8 @@ public final class ControlLoop {
         ControlState state = metadata.state();
         JobStamp stamp = new JobStamp(self, wallMillis.getAsLong(), false);
         PlacementController.Plan plan =
-                controller.step(state, this::isFit, links.get(), clock.nanos(), stamp);
+                controller.step(
+                        state, process -> isFit(state, process), links.get(), clock.nanos(), stamp);
         for (Command job : plan.jobs()) {
             pending++;
             if (job instanceof Command.PurgeVolume purge) {
@@ -143,11 +145,26 @@ public final class ControlLoop {
         }
     }
 
-    /** A node that responds but is slow, or does not replicate the log, counts as down. */
-    private boolean isFit(ProcessId process) {
+    /**
+     * A node that responds counts as down if it is slow, does not replicate the log, or has no
+     * device for its replicas.
+     */
+    private boolean isFit(ControlState state, ProcessId process) {
+        NodeRecord node = state.nodes().get(process.node());
+        Links known = links.get();
         return isReachable.test(process)
                 && metadata.isFollowing(process.node())
-                && !links.get().isSlow(process.node());
+                && !known.isSlow(process.node())
+                && (node == null
+                        || !(known.hasOnlySlowDevices(node) || hasLostAllDevices(state, node)));
+    }
+
+    /** A node that never had a device holds no group. */
+    private static boolean hasLostAllDevices(ControlState state, NodeRecord node) {
+        return node.devices().isEmpty()
+                && (state.jobs().openLike(new JobKind.Rebuild(node.process())).isPresent()
+                        || state.placementGroups().values().stream()
+                                .anyMatch(group -> Situation.holds(group, node.id())));
     }
 
     /** Purges a volume with an audit log entry, like an API request. */

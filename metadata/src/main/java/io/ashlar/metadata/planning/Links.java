@@ -1,14 +1,17 @@
 package io.ashlar.metadata.planning;
 
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.metadata.state.ControlState;
+import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,16 +48,22 @@ public final class Links {
     private final SortedSet<NodeId> yielding = new TreeSet<>();
     private final List<Link> avoided;
     private final SortedSet<NodeId> slow;
+    private final Set<DeviceId> slowDevices;
 
     /**
      * @param lost broken directions
      * @param recovered directions that work again, but not yet for long enough to be trusted
      */
     public Links(Collection<Link> lost, Collection<Link> recovered) {
-        this(lost, recovered, List.of());
+        this(lost, recovered, List.of(), Set.of());
     }
 
-    private Links(Collection<Link> lost, Collection<Link> avoided, Collection<NodeId> slow) {
+    private Links(
+            Collection<Link> lost,
+            Collection<Link> avoided,
+            Collection<NodeId> slow,
+            Set<DeviceId> slowDevices) {
+        this.slowDevices = Set.copyOf(slowDevices);
         this.avoided = List.copyOf(avoided);
         this.slow = new TreeSet<>(slow);
         this.lost = Collections.unmodifiableSortedSet(new TreeSet<>(lost));
@@ -65,8 +74,9 @@ public final class Links {
     }
 
     /** Returns a copy in which slow nodes yield, and slow links are avoided like broken ones. */
-    public Links withSlow(Collection<NodeId> nodes, Collection<Link> links) {
-        return new Links(lost, Stream.concat(avoided.stream(), links.stream()).toList(), nodes);
+    public Links withSlow(Collection<NodeId> nodes, Collection<Link> links, Set<DeviceId> devices) {
+        return new Links(
+                lost, Stream.concat(avoided.stream(), links.stream()).toList(), nodes, devices);
     }
 
     private void note(Link link) {
@@ -108,6 +118,14 @@ public final class Links {
     /** Whether a node is far slower than its peers. */
     public boolean isSlow(NodeId node) {
         return slow.contains(node);
+    }
+
+    /** Whether a node has a slow device, and no other that could take its replicas. */
+    public boolean hasOnlySlowDevices(NodeRecord node) {
+        return !Collections.disjoint(slowDevices, node.devices())
+                && node.devices().stream()
+                        .allMatch(
+                                device -> slowDevices.contains(device) || node.isDraining(device));
     }
 
     /** Says why a node has a {@link #penalty}. */
@@ -170,12 +188,13 @@ public final class Links {
         return other instanceof Links links
                 && lost.equals(links.lost)
                 && missing.equals(links.missing)
-                && slow.equals(links.slow);
+                && slow.equals(links.slow)
+                && slowDevices.equals(links.slowDevices);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(lost, missing, slow);
+        return Objects.hash(lost, missing, slow, slowDevices);
     }
 
     @Override

@@ -120,6 +120,10 @@ final class BalancePlan {
         return Optional.empty();
     }
 
+    List<DeviceId> devices() {
+        return disks.stream().map(disk -> disk.id).toList();
+    }
+
     /** Records how much more hosts can write to a device now. */
     void onMeasured(DeviceId id, long availableBytes) {
         disk(id).availableBytes = availableBytes;

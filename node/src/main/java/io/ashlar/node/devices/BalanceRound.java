@@ -118,7 +118,7 @@ final class BalanceRound {
     }
 
     private void checkFreeSpace() {
-        devices.forEach((id, device) -> plan.onMeasured(id, device.space().availableBytes()));
+        plan.devices().forEach(id -> plan.onMeasured(id, device(id).space().availableBytes()));
         running.stream()
                 .filter(plan::isOutOfRoom)
                 .forEach(move -> groups.cancelMove(move.pg(), "its destination is nearly full"));

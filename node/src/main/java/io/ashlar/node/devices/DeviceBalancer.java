@@ -12,20 +12,22 @@ import io.ashlar.metadata.state.NodeRecord;
 import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.node.devices.BalancePlan.Disk;
 import io.ashlar.replication.ReplicationNode;
+import io.ashlar.replication.latency.Slowness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's devices equally full, and empties those that are draining. It runs a {@link
- * BalanceRound} on its own thread whenever that may achieve something. It keeps no durable state:
- * the control state says where each replica is.
+ * Keeps this node's devices equally full, and empties those that are draining or stay slow. It runs
+ * a {@link BalanceRound} on its own thread whenever that may achieve something. It keeps no durable
+ * state: the control state says where each replica is.
  */
 public final class DeviceBalancer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceBalancer.class);
@@ -103,7 +105,9 @@ public final class DeviceBalancer implements AutoCloseable {
         Map<DeviceId, ChunkDevice> devices = new LinkedHashMap<>();
         groups.devices().forEach(device -> devices.put(device.id(), device));
         devices.keySet().retainAll(node.devices());
-        List<Disk> disks = devices.values().stream().map(device -> disk(device, node)).toList();
+        Map<DeviceId, Space> spaces = new LinkedHashMap<>();
+        devices.forEach((id, device) -> spaces.put(id, device.space()));
+        List<Disk> disks = disks(spaces, node::isDraining, groups.latencies().slowness());
         BalancePlan plan = new BalancePlan(disks, mayEvenOut(state, disks));
         List<DeviceId> sources = plan.sources().stream().map(disk -> disk.id).toList();
         if (sources.isEmpty()) {
@@ -121,7 +125,10 @@ public final class DeviceBalancer implements AutoCloseable {
         }
         BalanceRound round = new BalanceRound(plan, devices, groups, clock, knownSizes);
         round.run(inputs.replicas, () -> hasSameDevices(node));
-        blockedDrains = round.isComplete() ? plan.undrained() : List.of();
+        blockedDrains =
+                round.isComplete()
+                        ? plan.undrained().stream().filter(node::isDraining).toList()
+                        : List.of();
         futile =
                 round.isComplete() && !round.hasMoved()
                         ? inputs
@@ -131,13 +138,22 @@ public final class DeviceBalancer implements AutoCloseable {
         }
     }
 
-    private static Disk disk(ChunkDevice device, NodeRecord node) {
-        Space space = device.space();
-        return new Disk(
-                device.id(),
-                space.usedBytes() + space.availableBytes(),
-                space.usedBytes(),
-                node.isDraining(device.id()));
+    /** A slow device gets no replicas. After the away time it is emptied like a draining one. */
+    static List<Disk> disks(
+            Map<DeviceId, Space> spaces, Predicate<DeviceId> isDraining, Slowness slowness) {
+        List<Disk> disks = new ArrayList<>();
+        spaces.forEach((id, space) -> {
+            boolean isEmptied = isDraining.test(id) || slowness.overdue().contains(id);
+            if (isEmptied || !slowness.isSlow(id)) {
+                disks.add(
+                        new Disk(
+                                id,
+                                space.usedBytes() + space.availableBytes(),
+                                space.usedBytes(),
+                                isEmptied));
+            }
+        });
+        return disks;
     }
 
     /** Replicas that arrive or leave change the fill, and a rebuild is the more urgent work. */

@@ -40,7 +40,8 @@ public final class SlowChecks {
                             "node %s: device %s is slow: writes%s"
                                     .formatted(node.value(), device, figures),
                             "check the disk's SMART data and the kernel's log, or replace the disk"
-                                    + recovery);
+                                    + recovery
+                                    + ", and after the away time its replicas are rebuilt elsewhere");
         };
     }
 

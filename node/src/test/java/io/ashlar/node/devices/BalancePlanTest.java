@@ -2,15 +2,21 @@ package io.ashlar.node.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ashlar.chunkstore.Space;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.node.devices.BalancePlan.Disk;
 import io.ashlar.node.devices.BalancePlan.Move;
+import io.ashlar.replication.SlowComponent;
+import io.ashlar.replication.latency.Slowness;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -30,6 +36,31 @@ class BalancePlanTest {
         }
         disks.add(disk);
         return disk;
+    }
+
+    @Test
+    void aSlowDeviceGetsNothingAndIsEmptiedAfterTheAwayTime() {
+        // Protects a node from moving replicas to the slow device, which is the emptiest.
+        DeviceId fast = new DeviceId(new UUID(0, 1));
+        DeviceId slow = new DeviceId(new UUID(0, 2));
+        Space space = new Space(GIB, GIB, 0, 0, true, new Space.FileSystem(0, GIB));
+        Map<DeviceId, Space> spaces = Map.of(fast, space, slow, space);
+        var verdicts =
+                List.of(new SlowComponent(new SlowComponent.Device(new NodeId(1), slow), 9, 1, 1));
+
+        assertThat(DeviceBalancer.disks(spaces, _ -> false, new Slowness(verdicts, Set.of())))
+                .extracting(disk -> disk.id)
+                .containsExactly(fast);
+        assertThat(
+                        new BalancePlan(
+                                        DeviceBalancer.disks(
+                                                spaces,
+                                                _ -> false,
+                                                new Slowness(verdicts, Set.of(slow))),
+                                        true)
+                                .sources())
+                .extracting(disk -> disk.id)
+                .containsExactly(slow);
     }
 
     /** Runs rounds until one has no move, and returns the bytes moved. */

@@ -541,6 +541,14 @@ public final class PlacementGroup {
         if (removal.isDropped()) {
             location.placeAnew();
         }
+        if (location.leaveSlowDevice()) {
+            follower.onDeviceSwitched();
+            replica.onDeviceSwitched();
+            return;
+        }
+        if (environment.isKeptOut(id, environment.self().node(), device.id())) {
+            return;
+        }
         LearnState learn = replica.learnState();
         environment
                 .transport()

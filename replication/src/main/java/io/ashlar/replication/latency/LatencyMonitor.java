@@ -24,8 +24,10 @@ import io.ashlar.replication.wire.LeaseMessage.HeartbeatReply;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -65,6 +67,10 @@ public final class LatencyMonitor implements MessageFamily {
     private final Map<NodeId, PeerTimer> peers = new ConcurrentSkipListMap<>();
     private final Map<DeviceId, DeviceTimer> deviceTimers = new HashMap<>();
     private final SortedMap<NodeId, Received> reports = new TreeMap<>();
+
+    /** Since when each of this node's slow devices has been slow. */
+    private final Map<DeviceId, Long> slowSinceNanos = new HashMap<>();
+
     private final Verdicts verdicts = new Verdicts();
     private long reportedNanos;
     private long decidedNanos;
@@ -230,10 +236,7 @@ public final class LatencyMonitor implements MessageFamily {
     private void publish() {
         List<SlowComponent> former = slowness.components();
         List<SlowComponent> current = verdicts.slow();
-        if (current.equals(former)) {
-            return;
-        }
-        slowness = new Slowness(current);
+        slowness = new Slowness(current, overdue(current));
         for (SlowComponent each : current) {
             if (!former.contains(each)) {
                 LOG.warn(
@@ -246,6 +249,27 @@ public final class LatencyMonitor implements MessageFamily {
         former.stream()
                 .filter(each -> !current.contains(each))
                 .forEach(each -> LOG.info("{} no longer counts as slow", each.id()));
+    }
+
+    private Set<DeviceId> overdue(List<SlowComponent> slow) {
+        long now = clock.nanos();
+        Set<DeviceId> own = new HashSet<>();
+        for (SlowComponent each : slow) {
+            if (each.id() instanceof SlowComponent.Device(NodeId node, DeviceId device)
+                    && node.equals(self.node())) {
+                own.add(device);
+            }
+        }
+        slowSinceNanos.keySet().retainAll(own);
+        long awayNanos = metadata.state().settings().away().toNanos();
+        own.removeIf(device -> now - slowSinceNanos.computeIfAbsent(device, _ -> now) <= awayNanos);
+        own.stream()
+                .filter(device -> !slowness.overdue().contains(device))
+                .forEach(device ->
+                        LOG.warn(
+                                "device {} has been slow for the away time; its replicas are rebuilt elsewhere",
+                                device));
+        return own;
     }
 
     @Override

@@ -11,7 +11,9 @@ import io.ashlar.metadata.state.PgConfig;
 import io.ashlar.metadata.state.Pool;
 import io.ashlar.replication.SlowComponent;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -19,16 +21,26 @@ import java.util.function.Predicate;
 /**
  * The slow components, and what follows for placement groups (docs/protocol.md, "Slow components").
  * Safety does not depend on it.
+ *
+ * @param overdue this node's devices that have been slow for the away time
  */
-public record Slowness(List<SlowComponent> components) {
-    public static final Slowness NONE = new Slowness(List.of());
+public record Slowness(List<SlowComponent> components, Set<DeviceId> overdue) {
+    public static final Slowness NONE = new Slowness(List.of(), Set.of());
 
     public Slowness {
         components = List.copyOf(components);
+        overdue = Set.copyOf(overdue);
     }
 
     public boolean isEmpty() {
         return components.isEmpty();
+    }
+
+    /** Whether a device is slow by itself, and not because its node is. */
+    public boolean isSlow(DeviceId device) {
+        return components.stream()
+                .anyMatch(each ->
+                        each.id() instanceof SlowComponent.Device(_, var id) && id.equals(device));
     }
 
     /** Whether a replica is on a slow node or a slow device. */
@@ -89,21 +101,22 @@ public record Slowness(List<SlowComponent> components) {
                 .count();
     }
 
-    /** Adds the slow nodes and links to the broken links, so that roles avoid them all. */
+    /** Adds the slow components to the broken links, so that roles and replicas avoid them all. */
     public Links addTo(Links broken) {
         if (isEmpty()) {
             return broken;
         }
         List<NodeId> nodes = new ArrayList<>();
         List<Links.Link> links = new ArrayList<>();
+        Set<DeviceId> devices = new HashSet<>();
         for (SlowComponent each : components) {
             switch (each.id()) {
                 case SlowComponent.Node(NodeId node) -> nodes.add(node);
                 case SlowComponent.Link(NodeId lower, NodeId higher) ->
                         links.add(new Links.Link(lower, higher));
-                case SlowComponent.Device _ -> {}
+                case SlowComponent.Device(_, DeviceId device) -> devices.add(device);
             }
         }
-        return broken.withSlow(nodes, links);
+        return broken.withSlow(nodes, links, devices);
     }
 }

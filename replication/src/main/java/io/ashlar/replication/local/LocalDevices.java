@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A node's devices as its groups use them, and the opening of a replica on one. Thread-safe. */
@@ -34,10 +35,10 @@ public final class LocalDevices {
     /**
      * @param loader runs tasks that may block on a hung disk
      */
-    public LocalDevices(NodeId self, PgRules rules, Executor loader) {
+    public LocalDevices(NodeId self, PgRules rules, Executor loader, Predicate<DeviceId> isSlow) {
         this.rules = rules;
         this.loader = loader;
-        this.placement = new DevicePlacement(self, this::openBeside);
+        this.placement = new DevicePlacement(self, this::openBeside, isSlow);
     }
 
     /** Blocks while it reads the device. */

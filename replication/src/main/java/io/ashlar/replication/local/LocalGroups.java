@@ -18,9 +18,11 @@ import java.util.stream.Stream;
 
 /** The open groups of a process, divided among its shards. Thread-safe. */
 public final class LocalGroups {
+    private final GroupEnvironment environment;
     private final List<ShardGroups> byShard = new ArrayList<>();
 
     public LocalGroups(GroupEnvironment environment, LocalDevices devices, List<Shard> shards) {
+        this.environment = environment;
         for (Shard shard : shards) {
             byShard.add(new ShardGroups(this, environment, devices, shard));
         }
@@ -91,7 +93,7 @@ public final class LocalGroups {
         if (message instanceof ReconcileAfterSplit request) {
             groups.shard.execute(() -> groups.onReconcileAfterSplit(from, request));
         } else if (!(message instanceof GroupMessage.Join join
-                && groups.isKeptOut(join.pg(), from.node(), join.device()))) {
+                && environment.isKeptOut(join.pg(), from.node(), join.device()))) {
             withGroup(message.pg(), group -> group.onMessage(from, message), () -> {});
         }
     }

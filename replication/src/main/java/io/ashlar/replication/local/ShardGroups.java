@@ -2,7 +2,6 @@ package io.ashlar.replication.local;
 
 import io.ashlar.chunkstore.ChunkDevice;
 import io.ashlar.chunkstore.DeviceException;
-import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
@@ -19,7 +18,6 @@ import io.ashlar.replication.ScrubStatus;
 import io.ashlar.replication.group.PlacementGroup;
 import io.ashlar.replication.group.shared.GroupEnvironment;
 import io.ashlar.replication.group.shared.HandOvers.ShutdownStage;
-import io.ashlar.replication.latency.Slowness;
 import io.ashlar.replication.split.SplitDevice;
 import io.ashlar.replication.wire.ReconcileAfterSplit;
 import java.util.Collection;
@@ -371,8 +369,7 @@ final class ShardGroups {
             PlacementGroup group = slot.group;
             if (hasFailedDevice && group.device().failure().isPresent()) {
                 group.onTick();
-            } else if ((!maySkipIdle || !group.isIdle())
-                    && !isKeptOut(group.id(), environment.self().node(), group.device().id())) {
+            } else if (!maySkipIdle || !group.isIdle()) {
                 group.onTick();
             }
             if (count % STATUS_TICKS == 0) {
@@ -388,20 +385,6 @@ final class ShardGroups {
                     .forEach(this::forget);
         }
         shard.schedule(environment.settings().tickNanos(), () -> onTick(count + 1));
-    }
-
-    /**
-     * Whether a replica is too slow to join. Its ticks would only send join requests. Thread-safe.
-     */
-    boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
-        Slowness slowness = environment.slowness().get();
-        return !slowness.isEmpty()
-                && slowness.excludes(
-                        environment.metadata().state(),
-                        pg,
-                        node,
-                        device,
-                        environment.leases()::isLeaving);
     }
 
     private void forget(PlacementGroup deleted) {

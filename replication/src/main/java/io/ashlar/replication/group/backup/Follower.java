@@ -84,6 +84,9 @@ public final class Follower {
 
     private boolean inspecting;
 
+    /** Whether the replica has changed its device, and has not begun to catch up there. */
+    private boolean isSwitched;
+
     /**
      * @param promised the highest epoch that this process has promised
      * @param answers whether to serve block requests from a primary of the given epoch
@@ -128,6 +131,16 @@ public final class Follower {
         joinsForgotten = joinIds;
     }
 
+    /**
+     * The replica is empty or stale now. A promotion that names the former device may still be on
+     * its way, so no term is followed before the next catch-up.
+     */
+    public void onDeviceSwitched() {
+        stop();
+        forgetJoins();
+        isSwitched = true;
+    }
+
     /** Returns the term being followed as a caught-up member, or null. */
     @Nullable FollowedTerm followed() {
         FollowedTerm term = following;
@@ -146,8 +159,9 @@ public final class Follower {
     }
 
     public void onReconcileRequest(ProcessId from, ReconcileRequest request) {
-        if (request.incarnation() != environment.self().incarnation()
-                && environment.rules().has(Rule.INCARNATION)) {
+        if (isSwitched
+                || (request.incarnation() != environment.self().incarnation()
+                        && environment.rules().has(Rule.INCARNATION))) {
             return;
         }
         if (following == null
@@ -244,6 +258,7 @@ public final class Follower {
             return; // the catch-up was planned for a replica that has since been deleted
         }
         progressNanos = environment.clock().nanos();
+        isSwitched = false;
         following =
                 new FollowedTerm(from, start.primaryEpoch(), start.learnId(), start.nextSequence());
         long match = start.full() ? 0 : start.match();

@@ -1,6 +1,7 @@
 package io.ashlar.replication.group.device;
 
 import io.ashlar.chunkstore.ChunkDevice;
+import io.ashlar.common.DeviceId;
 import io.ashlar.common.NodeId;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Striping;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +27,14 @@ import org.jspecify.annotations.Nullable;
  * replica. Thread-safe; queries take no lock.
  */
 public final class DevicePlacement {
-    /** The groups that may leave a full device at a time. The space they free serves the rest. */
+    /**
+     * The groups that may leave a full or slow device at a time. Their size shows before the next
+     * leave.
+     */
     private static final int LEAVING_MAX = 4;
+
+    /** A slow replica is better than a full device, which stops all writes to its node. */
+    private static final double FREE_PERCENT_MIN = 10;
 
     /** Prepares devices for groups. */
     public interface Opener {
@@ -36,6 +44,7 @@ public final class DevicePlacement {
 
     private final NodeId self;
     private final Opener opener;
+    private final Predicate<DeviceId> isSlow;
     private final List<ChunkDevice> devices = new CopyOnWriteArrayList<>();
 
     /** Never maps to an empty list. The lists are immutable. */
@@ -43,7 +52,8 @@ public final class DevicePlacement {
 
     private final Map<ChunkDevice, Integer> groupCounts = new HashMap<>();
 
-    public DevicePlacement(NodeId self, Opener opener) {
+    public DevicePlacement(NodeId self, Opener opener, Predicate<DeviceId> isSlow) {
+        this.isSlow = isSlow;
         this.opener = opener;
         this.self = self;
     }
@@ -119,22 +129,41 @@ public final class DevicePlacement {
     }
 
     /** Chooses a writable device for a group whose device is full. */
-    synchronized Optional<ChunkDevice> chooseInsteadOf(
-            PgId pg, ChunkDevice full, ControlState state) {
+    Optional<ChunkDevice> insteadOfFull(PgId pg, ChunkDevice full, ControlState state) {
+        return chooseInsteadOf(pg, full, _ -> true, state);
+    }
+
+    /** Chooses a device that has room and is neither slow nor draining. */
+    Optional<ChunkDevice> insteadOfSlow(PgId pg, ChunkDevice slow, ControlState state) {
+        NodeRecord node = state.nodes().get(self);
+        return chooseInsteadOf(
+                pg,
+                slow,
+                device ->
+                        !isSlow.test(device.id())
+                                && node != null
+                                && !node.isDraining(device.id())
+                                && device.space().freePercent() >= FREE_PERCENT_MIN,
+                state);
+    }
+
+    private synchronized Optional<ChunkDevice> chooseInsteadOf(
+            PgId pg, ChunkDevice former, Predicate<ChunkDevice> isEligible, ControlState state) {
         List<ChunkDevice> writable =
                 devices.stream()
                         .filter(device -> device.failure().isEmpty() && device.space().writable())
+                        .filter(isEligible)
                         .toList();
         Optional<ChunkDevice> chosen = writable.stream().filter(holders(pg)::contains).findFirst();
-        if (chosen.isEmpty() && !writable.isEmpty() && leaving(full, writable) < LEAVING_MAX) {
+        if (chosen.isEmpty() && !writable.isEmpty() && leaving(former, writable) < LEAVING_MAX) {
             chosen = leastLoaded(writable, state.nodes().get(self));
         }
         return chosen;
     }
 
-    private long leaving(ChunkDevice full, List<ChunkDevice> writable) {
+    private long leaving(ChunkDevice former, List<ChunkDevice> writable) {
         return holders.values().stream()
-                .filter(all -> all.contains(full) && !Collections.disjoint(all, writable))
+                .filter(all -> all.contains(former) && !Collections.disjoint(all, writable))
                 .count();
     }
 
@@ -155,6 +184,7 @@ public final class DevicePlacement {
                                         / Math.max(1, device.space().sizeBytes())))
                 .min(
                         Comparator.comparing(Load::isFull)
+                                .thenComparing(load -> isSlow.test(load.device().id()))
                                 .thenComparing(Load::isDraining)
                                 .thenComparingDouble(Load::groupsPerByte))
                 .map(Load::device);

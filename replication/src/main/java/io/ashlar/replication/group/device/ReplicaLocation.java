@@ -11,6 +11,7 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import io.ashlar.replication.group.shared.GroupEnvironment;
+import io.ashlar.replication.latency.Slowness;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -133,7 +134,30 @@ public final class ReplicaLocation {
         }
         Optional<ChunkDevice> other =
                 placement
-                        .chooseInsteadOf(group.id(), device.current(), group.view())
+                        .insteadOfFull(group.id(), device.current(), group.view())
+                        .filter(this::prepare);
+        other.ifPresent(device::switchTo);
+        return other.isPresent();
+    }
+
+    /**
+     * Switches a replica that is out of sync from a slow device to another, as after a failure.
+     * That waits for the away time, unless the device is draining or there is nothing to copy. The
+     * replica must then be reloaded. Its former data is kept until it is a member.
+     */
+    public boolean leaveSlowDevice() {
+        Slowness slowness = environment.slowness().get();
+        NodeRecord node = group.view().nodes().get(environment.self().node());
+        boolean isDue =
+                slowness.overdue().contains(device.id())
+                        || (node != null && node.isDraining(device.id()))
+                        || replica.lastSequence() == 0;
+        if (!slowness.isSlow(device.id()) || !isDue || replica.hasWritesInFlight() || !isQuiet()) {
+            return false;
+        }
+        Optional<ChunkDevice> other =
+                placement
+                        .insteadOfSlow(group.id(), device.current(), group.view())
                         .filter(this::prepare);
         other.ifPresent(device::switchTo);
         return other.isPresent();

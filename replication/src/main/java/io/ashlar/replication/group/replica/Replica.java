@@ -238,6 +238,15 @@ public final class Replica {
         write(null, ops, done);
     }
 
+    public boolean hasWritesInFlight() {
+        return writesOutstanding > 0;
+    }
+
+    /** Refuses writes until {@link #recover} has loaded the log of the new device. */
+    public void onDeviceSwitched() {
+        failure = "it has moved to device " + device.id();
+    }
+
     /**
      * Whether the replica can be deleted now. A full device accepts the deletion, since it frees
      * space.

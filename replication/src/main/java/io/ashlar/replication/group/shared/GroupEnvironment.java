@@ -2,6 +2,8 @@ package io.ashlar.replication.group.shared;
 
 import io.ashlar.common.Clock;
 import io.ashlar.common.DeviceId;
+import io.ashlar.common.NodeId;
+import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.metadata.Isolation;
@@ -89,5 +91,12 @@ public record GroupEnvironment(
         } else {
             next.run();
         }
+    }
+
+    /** Whether a replica is too slow to join its group. Thread-safe. */
+    public boolean isKeptOut(PgId pg, NodeId node, DeviceId device) {
+        Slowness slow = slowness.get();
+        return !slow.isEmpty()
+                && slow.excludes(metadata.state(), pg, node, device, leases::isLeaving);
     }
 }
