@@ -86,6 +86,12 @@ public record PgRules(Set<Rule> off) {
         RECLAIM_UNSEEN,
         /** Reclaim waits for in-flight reads that may need the block. */
         RECLAIM_AFTER_READS,
+        /** A read is valid only if the layers that it used are unchanged when it ends. */
+        LAYERS_UNCHANGED,
+        /** A merge is planned only from a lookup during which no layer was frozen. */
+        MERGE_LOOKUP,
+        /** Layers are merged or freed only once no read lease of an older view is left. */
+        RECLAIM_AFTER_LEASES,
         /** Layers are merged only if every reader sees all of them or none. */
         MERGE_BOUNDS,
         /** Spans are joined only after every group has freed the layers between them. */
@@ -96,6 +102,8 @@ public record PgRules(Set<Rule> off) {
         FLATTEN_COPIES,
         /** Flattening ends only when the writes that made copies unnecessary are committed. */
         FLATTEN_COMMITTED,
+        /** Flattening ends only when those writes are also fsynced. */
+        FLATTEN_FSYNCED,
         /** Flattening reads as of the newest layer, and writes to no older one. */
         FLATTEN_NEWEST,
         /** A read of a block that only an unreachable base has is refused. */

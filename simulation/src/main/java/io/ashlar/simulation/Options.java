@@ -1,5 +1,6 @@
 package io.ashlar.simulation;
 
+import io.ashlar.simulation.workload.CloneWorkload.Focus;
 import io.ashlar.simulation.workload.FaultInjector;
 import io.ashlar.simulation.workload.HostStyle;
 import io.ashlar.simulation.workload.Region;
@@ -83,7 +84,7 @@ public record Options(
      * @param changesPools whether volumes move between two pools
      * @param keepers whether two hosts take turns write-protecting an extra volume
      * @param remaps whether an extra volume is remapped from host to host
-     * @param restores whether the clone workload also creates volumes with external bases
+     * @param focus what the clone workload favours
      */
     public record Load(
             int volumes,
@@ -105,7 +106,7 @@ public record Options(
             boolean changesPools,
             boolean keepers,
             boolean remaps,
-            boolean restores) {
+            Focus focus) {
         /** With busier clients. */
         public Load busy(int manyClients, long thinkNanos, double writes, long patience) {
             return changed(next -> {
@@ -128,7 +129,12 @@ public record Options(
 
         /** With volumes that are filled from external bases. */
         public Load restoring() {
-            return grafted().changed(next -> next.restores = true);
+            return grafted().changed(next -> next.focus = Focus.RESTORES);
+        }
+
+        /** With clones that are flattened under continuous I/O. */
+        public Load flattening() {
+            return grafted().changed(next -> next.focus = Focus.FLATTENS);
         }
 
         /** With an extra volume that is remapped from host to host. */
@@ -220,7 +226,7 @@ public record Options(
             boolean changesPools;
             boolean keepers;
             boolean remaps;
-            boolean restores;
+            Focus focus;
 
             Draft(Load from) {
                 volumes = from.volumes;
@@ -242,7 +248,7 @@ public record Options(
                 changesPools = from.changesPools;
                 keepers = from.keepers;
                 remaps = from.remaps;
-                restores = from.restores;
+                focus = from.focus;
             }
 
             Load done() {
@@ -266,7 +272,7 @@ public record Options(
                         changesPools,
                         keepers,
                         remaps,
-                        restores);
+                        focus);
             }
         }
     }
@@ -348,7 +354,7 @@ public record Options(
                 false,
                 false,
                 false,
-                false);
+                Focus.NONE);
     }
 
     /** With other numbers of nodes, replicas and groups. */

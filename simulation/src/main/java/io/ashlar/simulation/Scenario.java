@@ -1,6 +1,7 @@
 package io.ashlar.simulation;
 
 import io.ashlar.replication.ReplicationSettings;
+import io.ashlar.simulation.workload.CloneWorkload.Focus;
 import io.ashlar.simulation.workload.FaultInjector;
 import io.ashlar.simulation.workload.FaultKind;
 import io.ashlar.simulation.workload.HostStyle;
@@ -459,7 +460,21 @@ public enum Scenario {
     RESTORES(drawn -> drawn.on(4, 2, 1, 2).under(drawn.load().comparing(1, 0).restoring())),
     /** Fills that end while writes to their volumes are lost with their primary. */
     STRANDED_RESTORES(
-            drawn -> STRANDED_GRAFTS.options.apply(drawn.under(drawn.load().restoring())));
+            drawn -> STRANDED_GRAFTS.options.apply(drawn.under(drawn.load().restoring()))),
+    /** Flattens that end during slow reads, and before some nodes see that. */
+    FLATTENS(drawn ->
+            flattens(drawn, FaultKind.FREEZE_VIEW)
+                    .with(
+                            new SimDisk.Settings(
+                                    10 * SimWorld.MICRO,
+                                    SimWorld.MILLI,
+                                    100 * SimWorld.MICRO,
+                                    SimWorld.MILLI,
+                                    0.1,
+                                    100 * SimWorld.MILLI,
+                                    SimDisk.Flaw.NONE))),
+    /** Flattens of clones whose writes are acknowledged before their fsync. */
+    CACHED_FLATTENS(drawn -> flattens(drawn, FaultKind.POWER_CUT_OF_ALL).withCaches());
 
     /** One in this many random runs has the reservation workload. */
     private static final int RUNS_PER_RIVALRY = 4;
@@ -539,6 +554,16 @@ public enum Scenario {
                                 faults.gapNanosMin(),
                                 faults.gapNanosMax(),
                                 faults.lengthNanosMax()));
+    }
+
+    private static Options flattens(Options drawn, FaultKind fault) {
+        return drawn.on(3, 3, 2, 1)
+                .under(
+                        drawn.load()
+                                .busy(1, SimWorld.SECOND, 0.5, SimWorld.SECOND)
+                                .comparing(1, 0)
+                                .flattening())
+                .with(FaultInjector.Settings.of(4 * SimWorld.SECOND, SimWorld.SECOND, fault));
     }
 
     private static Options rightsThatChange(Options drawn, Options.Load load) {
@@ -668,7 +693,7 @@ public enum Scenario {
                                 false,
                                 false,
                                 false,
-                                false))
+                                Focus.NONE))
                 .with(FaultInjector.Settings.of(gapNanosMax, 2 * SimWorld.SECOND, kinds))
                 .withPowerCut(false);
     }

@@ -150,9 +150,9 @@ public final class SimulatedCluster
                     new CloneWorkload(
                             world,
                             this,
-                            Founding.POOL,
                             Founding.CHUNK_BYTES,
-                            options.load().restores());
+                            options.load().focus(),
+                            options.cached());
             grafter.start();
         }
         if (options.load().changesPools()) {

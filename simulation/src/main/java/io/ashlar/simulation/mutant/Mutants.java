@@ -77,6 +77,7 @@ public final class Mutants {
         tests.put(PgRules.Rule.SPLIT_STALE_REPLICAS, "SplitAfterMoveTest");
         tests.put(PgRules.Rule.NAMED_DEVICE, "MisplacedGroupTest");
         tests.put(PgRules.Rule.FLATTEN_NEWEST, "FrozenFlatteningTest");
+        tests.put(PgRules.Rule.MERGE_LOOKUP, "LayerChangeTest");
         tests.put(PgRules.Rule.PLACE_REGISTERED, "ReturnOnAnotherDiskTest");
         tests.put(PgRules.Rule.HELD_COMMITTED, "ReturnOnAnotherDiskTest");
         for (HealingRules.Rule rule : HealingRules.Rule.values()) {
@@ -657,6 +658,24 @@ public final class Mutants {
                                     "a clone is cut off while a write that it relies on can be lost",
                                     Scenario.STRANDED_GRAFTS,
                                     800)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.FLATTEN_FSYNCED,
+                                    "a clone is cut off while a write that it relies on is only cached",
+                                    Scenario.CACHED_FLATTENS,
+                                    50)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.LAYERS_UNCHANGED,
+                                    "a read that outlasts a flatten returns the source's later writes",
+                                    Scenario.FLATTENS,
+                                    150)
+                            .in(Program.GROUPS),
+                    Mutant.of(
+                                    PgRules.Rule.RECLAIM_AFTER_LEASES,
+                                    "a backup with a stale view reads layers that were merged since",
+                                    Scenario.FLATTENS,
+                                    150)
                             .in(Program.GROUPS),
                     Mutant.of(
                                     PgRules.Rule.BASE_OR_BUSY,

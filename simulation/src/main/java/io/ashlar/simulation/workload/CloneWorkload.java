@@ -1,10 +1,9 @@
 package io.ashlar.simulation.workload;
 
-import io.ashlar.common.BlockRange;
+import static io.ashlar.simulation.workload.ModelVolume.REGIONS;
+
 import io.ashlar.common.ChunkId;
 import io.ashlar.common.NodeId;
-import io.ashlar.common.Payload;
-import io.ashlar.common.PgId;
 import io.ashlar.common.ProcessId;
 import io.ashlar.common.Shard;
 import io.ashlar.common.Sizes;
@@ -16,29 +15,22 @@ import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.JobKind;
 import io.ashlar.metadata.state.JobStamp;
 import io.ashlar.metadata.state.Pool;
+import io.ashlar.metadata.state.PoolMoves;
+import io.ashlar.metadata.state.VolumeLayers;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.BlockGroups;
-import io.ashlar.replication.ChunkPage;
-import io.ashlar.replication.PgReply;
-import io.ashlar.replication.PgRequest;
 import io.ashlar.simulation.check.Violation;
+import io.ashlar.simulation.workload.ModelVolume.Place;
 import io.ashlar.simulation.world.SimKeys;
 import io.ashlar.simulation.world.SimProcess;
 import io.ashlar.simulation.world.SimRandom;
 import io.ashlar.simulation.world.SimWorld;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,82 +52,57 @@ public final class CloneWorkload {
         Outcome submit(Command command);
     }
 
+    /** The operations that a run favours. */
+    public enum Focus {
+        NONE,
+        /** Volumes with external bases. */
+        RESTORES,
+        /** Flattens of clones whose sources have changed, under continuous I/O. */
+        FLATTENS
+    }
+
     /** A process through which the workload reads and writes. */
     public record Tools(SimProcess process, BlockGroups groups, Shard shard) {}
-
-    /** A region of a volume, in its newest layer or in a snapshot's. */
-    private record Place(long layer, int region) {}
-
-    private static final class Volume {
-        /** Sends all requests of one access epoch, as an owner does; null at first. */
-        @Nullable Tools tools;
-
-        final VolumeId id;
-
-        /**
-         * The value of each region of each chunk; {@link #ANYTHING} where no member has it intact.
-         */
-        long[] values;
-
-        /** The values at each frozen layer. */
-        final SortedMap<Long, long[]> snapshots = new TreeMap<>();
-
-        /** Regions to verify before any other operation. */
-        final Deque<Place> toSee = new ArrayDeque<>();
-
-        /** The region whose newest write has an unknown outcome, or -1. */
-        int doubtful = -1;
-
-        /** The value of that write. */
-        long perhaps;
-
-        /** Counts the requests, so that a late reply is recognized. */
-        long turn;
-
-        boolean isBusy;
-
-        /** Whether only its snapshots are left, after a deferred deletion. */
-        boolean isDeleted;
-
-        /** Whether all regions were queued for a check after its fill. */
-        boolean isChecked;
-
-        Volume(VolumeId id, long[] values) {
-            this.id = id;
-            this.values = values;
-        }
-    }
 
     private static final int VOLUMES_MAX = 5;
     private static final int SNAPSHOTS_MAX = 4;
     private static final int CHUNKS_MAX = 3;
-    private static final long ANYTHING = -1;
-    private static final int REGIONS = Region.ofChunk(new VolumeId(1), 0).size();
+
     private static final long GAP_NANOS = 300 * SimWorld.MILLI;
-    private static final long LOOK_NANOS = 500 * SimWorld.MILLI;
+
+    /** How long a clone is read and written without a pause, once its flatten has started. */
+    private static final long WATCH_NANOS = SimWorld.SECOND;
 
     private final SimWorld world;
     private final SimRandom random;
     private final Ground ground;
-    private final String pool;
-    private final int chunkBytes;
-    private final boolean restores;
-    private final List<Volume> volumes = new ArrayList<>();
 
-    /** Above all values that hosts write, so that the two cannot be confused. */
-    private long lastValue = 1L << 32;
+    private final int chunkBytes;
+    private final Focus focus;
+    private final boolean isCached;
+    private final ModelRequests requests;
+
+    /** Until when each volume gets its next request at once. */
+    private final Map<VolumeId, Long> watchedNanos = new TreeMap<>();
+
+    private final List<ModelVolume> volumes = new ArrayList<>();
 
     private int names;
     private boolean working = true;
 
+    /**
+     * @param isCached whether most of its volumes have replicated durability
+     */
     public CloneWorkload(
-            SimWorld world, Ground ground, String pool, int chunkBytes, boolean restores) {
+            SimWorld world, Ground ground, int chunkBytes, Focus focus, boolean isCached) {
         this.world = world;
         this.random = world.random().split();
         this.ground = ground;
-        this.pool = pool;
+
         this.chunkBytes = chunkBytes;
-        this.restores = restores;
+        this.focus = focus;
+        this.isCached = isCached;
+        this.requests = new ModelRequests(world, random, ground, this::onIdle);
     }
 
     public void start() {
@@ -151,42 +118,78 @@ public final class CloneWorkload {
             create();
         }
         if (!volumes.isEmpty()) {
-            Volume volume = random.pick(volumes);
-            if (!volume.isBusy) {
+            ModelVolume volume = random.pick(volumes);
+            if (!volume.isBusy && !isMoving(volume)) {
                 next(volume);
             }
         }
         start();
     }
 
-    private void next(Volume volume) {
+    private void next(ModelVolume volume) {
         if (volume.doubtful >= 0) {
-            see(volume, new Place(record(volume).layer(), volume.doubtful));
+            if (!volume.needsFlush || !isWatched(volume)) {
+                requests.resolve(volume);
+            }
         } else if (!volume.toSee.isEmpty()) {
-            see(volume, volume.toSee.remove());
+            requests.see(volume, volume.toSee.remove());
         } else if (working) {
             choose(volume);
         }
     }
 
-    private void choose(Volume volume) {
+    private boolean isWatched(ModelVolume volume) {
+        return working && world.nowNanos() < watchedNanos.getOrDefault(volume.id, 0L);
+    }
+
+    /** Keeps a request in flight, so that one spans the end of the flatten. */
+    private void onIdle(ModelVolume volume) {
+        if (!isWatched(volume) || volume.doubtful >= 0) {
+            return;
+        }
+        int index = random.nextInt(volume.values.length);
+        if (random.chance(0.02)) {
+            requests.write(volume, index);
+        } else {
+            requests.see(volume, new Place(record(volume).layer(), index));
+        }
+    }
+
+    /** A move's barrier does not drain this workload's requests, so none is sent meanwhile. */
+    private boolean isMoving(ModelVolume volume) {
+        return PoolMoves.of(ground.newest(), volume.id).isPresent();
+    }
+
+    /** The volumes that may be moved to another pool now, or are being moved. */
+    public List<VolumeId> movable() {
+        return volumes.stream()
+                .filter(volume -> volume.isSettled() && !volume.isDeleted)
+                .map(volume -> volume.id)
+                .toList();
+    }
+
+    private void choose(ModelVolume volume) {
         if (volume.isDeleted) {
             chooseForDeleted(volume);
             return;
         }
-        if (restores && random.chance(0.5)) {
+        if (focus == Focus.RESTORES && random.chance(0.5)) {
             chooseForRestores(volume);
+            return;
+        }
+        if (focus == Focus.FLATTENS && random.chance(0.9)) {
+            chooseForFlattens(volume);
             return;
         }
         int choice = random.nextInt(132);
         if (choice >= 100) {
             chooseLater(volume, choice - 100);
         } else if (choice < 30) {
-            write(volume, random.nextInt(volume.values.length));
+            requests.write(volume, random.nextInt(volume.values.length));
         } else if (choice < 38) {
-            discard(volume, random.nextInt(volume.values.length));
+            requests.discard(volume, random.nextInt(volume.values.length));
         } else if (choice < 50) {
-            see(volume, somewhere(volume));
+            requests.see(volume, somewhere(volume));
         } else if (choice < 64) {
             take(volume);
         } else if (choice < 67) {
@@ -209,9 +212,11 @@ public final class CloneWorkload {
     }
 
     /** The operations that a cluster at format version 1 refuses, and diffs. */
-    private void chooseLater(Volume volume, int choice) {
-        if (choice < 12) {
-            diff(volume);
+    private void chooseLater(ModelVolume volume, int choice) {
+        if (choice < 12 && volume.snapshots.size() < 2) {
+            take(volume);
+        } else if (choice < 12) {
+            requests.diff(volume);
         } else if (choice < 21) {
             deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
         } else if (choice < 26) {
@@ -227,47 +232,80 @@ public final class CloneWorkload {
     /**
      * Keeps replacing filled volumes by new ones with a base, and checks each before its deletion.
      */
-    private void chooseForRestores(Volume volume) {
+    private void chooseForRestores(ModelVolume volume) {
         if (volumes.size() < VOLUMES_MAX) {
             createWithBase();
         } else if (ground.newest().backups().bases().containsKey(volume.id)) {
-            discard(volume, random.nextInt(volume.values.length));
+            requests.discard(volume, random.nextInt(volume.values.length));
             if (!volume.isBusy) {
-                see(volume, somewhere(volume));
+                requests.see(volume, somewhere(volume));
             }
         } else if (!volume.isChecked) {
             volume.isChecked = true;
-            volume.toSee.addAll(places(volume));
+            volume.toSee.addAll(volume.places(ground.newest()));
         } else if (!deleteSnapshot(volume)) {
             delete(volume);
         }
     }
 
-    private void chooseForDeleted(Volume volume) {
+    /**
+     * Clones a new volume, writes to the source and freezes it, flattens the clone, and deletes
+     * both. The end of the flatten lets the source's later writes be merged into its first layer.
+     */
+    private void chooseForFlattens(ModelVolume volume) {
+        VolumeLayers layers = record(volume).layers();
+        boolean hasClones = !ground.newest().clonesOf(volume.id, 0).isEmpty();
+        int written = shown(volume).length;
+        if (layers.newest() == ChunkId.FIRST_LAYER && written > 0) {
+            cloneDirectly(volume);
+        } else if (layers.newest() == ChunkId.FIRST_LAYER
+                || (hasClones && written < REGIONS / 2 + 1)) {
+            requests.write(volume, random.nextInt(volume.values.length));
+        } else if (hasClones) {
+            if (volume.snapshots.isEmpty()) {
+                take(volume);
+            }
+        } else if (!layers.below().isEmpty()) {
+            if (ground.newest().volumes().get(layers.below().getFirst().volume())
+                            instanceof VolumeRecord source
+                    && !source.layers().snapshots().isEmpty()) {
+                flatten(volume);
+            }
+        } else if (volumes.stream().anyMatch(this::isWatched)) {
+            create();
+        } else if (!volume.isChecked) {
+            volume.isChecked = true;
+            volume.toSee.add(somewhere(volume));
+        } else if (!deleteSnapshot(volume)) {
+            delete(volume);
+        }
+    }
+
+    private void chooseForDeleted(ModelVolume volume) {
         switch (random.nextInt(4)) {
-            case 0 -> see(volume, somewhere(volume));
+            case 0 -> requests.see(volume, somewhere(volume));
             case 1 -> graft(volume);
             default -> deleteSnapshot(volume, Command.DeferSnapshotDeletion::new);
         }
     }
 
-    private VolumeRecord record(Volume volume) {
-        VolumeRecord record = ground.newest().volumes().get(volume.id);
-        if (record == null) {
-            throw new Violation("layers", volume.id + " is gone, and nobody deleted it");
-        }
-        return record;
+    private VolumeRecord record(ModelVolume volume) {
+        return volume.record(ground.newest());
+    }
+
+    private Place somewhere(ModelVolume volume) {
+        return random.pick(volume.places(ground.newest()));
     }
 
     // ---- layers
 
     private void create() {
         ProcessId owner = someProcess();
-        if (owner == null) {
+        if (owner == null || volumes.size() >= VOLUMES_MAX) {
             return;
         }
         if (ground.submit(creation(owner, 1)) instanceof Outcome.Applied applied) {
-            volumes.add(new Volume(new VolumeId(applied.value()), new long[REGIONS]));
+            volumes.add(new ModelVolume(new VolumeId(applied.value()), new long[REGIONS]));
         }
     }
 
@@ -275,14 +313,18 @@ public final class CloneWorkload {
         var plain =
                 new Command.CreateVolume(
                         name(),
-                        pool,
+                        pool().name(),
                         (long) chunks * chunkBytes,
                         chunkBytes,
                         512,
                         base(),
                         owner,
                         -1);
-        return names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
+        Command creation =
+                names % 2 == 0 ? new Command.CreateEncryptedVolume(plain, SimKeys.VOLUME) : plain;
+        return isCached && random.chance(0.8)
+                ? new Command.CreateReplicatedVolume(creation)
+                : creation;
     }
 
     /**
@@ -304,14 +346,19 @@ public final class CloneWorkload {
         if (ground.submit(new Command.CreateWithBase(creation(owner, chunks), base, stamp))
                 instanceof Outcome.Applied applied) {
             world.trace("volume %s gets %s", applied.value(), base);
-            volumes.add(new Volume(new VolumeId(applied.value()), values));
-            write(volumes.getLast(), written);
+            volumes.add(new ModelVolume(new VolumeId(applied.value()), values));
+            requests.write(volumes.getLast(), written);
         }
     }
 
     /** Not 0 if there is a choice, since chunk 0 of base 0 stays in group 0 at every split. */
     private int base() {
-        return ground.newest().poolNamed(pool).orElseThrow().striping().initial() - 1;
+        return pool().striping().initial() - 1;
+    }
+
+    /** The first pool may have been deleted after all its volumes had moved. */
+    private Pool pool() {
+        return ground.newest().pools().firstEntry().getValue();
     }
 
     private String name() {
@@ -323,7 +370,7 @@ public final class CloneWorkload {
         return tools == null ? null : tools.process().id();
     }
 
-    private void take(Volume volume) {
+    private void take(ModelVolume volume) {
         VolumeRecord before = record(volume);
         if (volume.snapshots.size() < SNAPSHOTS_MAX
                 && isApplied(
@@ -337,7 +384,7 @@ public final class CloneWorkload {
         }
     }
 
-    private void rollBack(Volume volume) {
+    private void rollBack(ModelVolume volume) {
         VolumeRecord before = record(volume);
         if (volume.snapshots.isEmpty() || volume.snapshots.size() >= SNAPSHOTS_MAX) {
             return;
@@ -349,7 +396,7 @@ public final class CloneWorkload {
         }
     }
 
-    private void revert(Volume volume) {
+    private void revert(ModelVolume volume) {
         if (!volume.snapshots.isEmpty()) {
             long layer = random.pick(List.copyOf(volume.snapshots.keySet()));
             if (isApplied(new Command.Revert(volume.id, record(volume).accessEpoch(), layer))) {
@@ -358,12 +405,12 @@ public final class CloneWorkload {
         }
     }
 
-    private static void restore(Volume volume, long layer) {
+    private static void restore(ModelVolume volume, long layer) {
         long[] then = volume.snapshots.getOrDefault(layer, new long[0]);
         volume.values = Arrays.copyOf(then, Math.max(then.length, volume.values.length));
     }
 
-    private void cloneDirectly(Volume volume) {
+    private void cloneDirectly(ModelVolume volume) {
         ProcessId owner = someProcess();
         VolumeRecord source = record(volume);
         if (volumes.size() >= VOLUMES_MAX || owner == null) {
@@ -387,18 +434,18 @@ public final class CloneWorkload {
     private void addClone(Command clone, long[] values) {
         if (ground.submit(clone) instanceof Outcome.Applied applied) {
             world.trace("%s becomes %s", clone, applied.value());
-            volumes.add(new Volume(new VolumeId(applied.value()), values.clone()));
+            volumes.add(new ModelVolume(new VolumeId(applied.value()), values.clone()));
         }
     }
 
-    private void format(Volume volume) {
+    private void format(ModelVolume volume) {
         VolumeRecord before = record(volume);
         if (isApplied(new Command.FormatVolume(volume.id, before.accessEpoch(), before.layer()))) {
             volume.values = new long[volume.values.length];
         }
     }
 
-    private void graft(Volume volume) {
+    private void graft(ModelVolume volume) {
         ProcessId owner = someProcess();
         if (volume.snapshots.isEmpty() || volumes.size() >= VOLUMES_MAX || owner == null) {
             return;
@@ -412,13 +459,13 @@ public final class CloneWorkload {
      * Prefers a clone with one inherited region, and writes there during the flatten: the write
      * that the flatten finds may then be lost with its primary.
      */
-    private void flatten(Volume any) {
-        Volume volume =
+    private void flatten(ModelVolume any) {
+        ModelVolume volume =
                 volumes.stream()
                         .filter(each ->
-                                !each.isBusy
+                                each.isSettled()
                                         && !each.isDeleted
-                                        && each.doubtful < 0
+                                        && !isMoving(each)
                                         && !record(each).layers().below().isEmpty()
                                         && shown(each).length == 1)
                         .findFirst()
@@ -426,18 +473,21 @@ public final class CloneWorkload {
         int[] shown = shown(volume);
         JobKind kind = new JobKind.Flatten(volume.id, record(volume).layers().since());
         if (isApplied(new Command.StartJob(kind, new JobStamp(new NodeId(1), 0, true)))) {
-            write(volume, shown.length == 0 ? 0 : shown[random.nextInt(shown.length)]);
+            if (focus == Focus.FLATTENS) {
+                watchedNanos.put(volume.id, world.nowNanos() + WATCH_NANOS);
+            }
+            requests.write(volume, shown.length == 0 ? 0 : shown[random.nextInt(shown.length)]);
         }
     }
 
     /** The regions of a volume that are not zero. */
-    private static int[] shown(Volume volume) {
+    private static int[] shown(ModelVolume volume) {
         return IntStream.range(0, volume.values.length)
                 .filter(i -> volume.values[i] != 0)
                 .toArray();
     }
 
-    private void grow(Volume volume) {
+    private void grow(ModelVolume volume) {
         long bytes = record(volume).bytes();
         if (bytes < (long) CHUNKS_MAX * chunkBytes
                 && isApplied(new Command.GrowVolume(volume.id, bytes, bytes + chunkBytes))) {
@@ -446,9 +496,9 @@ public final class CloneWorkload {
     }
 
     /** Shrinks to the end of a region, and then grows to the end of its chunk again. */
-    private void shrink(Volume volume) {
+    private void shrink(ModelVolume volume) {
         VolumeRecord before = record(volume);
-        Region last = region(volume, random.nextInt(volume.values.length));
+        Region last = volume.region(random.nextInt(volume.values.length));
         long bytes = last.chunk() * chunkBytes + last.end();
         boolean isKept = volume.snapshots.size() < SNAPSHOTS_MAX && random.chance(0.5);
         if (bytes % Sizes.BLOCK_BYTES != 0
@@ -469,7 +519,7 @@ public final class CloneWorkload {
         int chunks = (int) last.chunk() + 1;
         volume.values = Arrays.copyOf(volume.values, chunks * REGIONS);
         for (int index = 0; index < volume.values.length; index++) {
-            Region region = region(volume, index);
+            Region region = volume.region(index);
             if (region.chunk() * chunkBytes + region.end() > bytes) {
                 volume.values[index] = 0;
             }
@@ -480,11 +530,12 @@ public final class CloneWorkload {
         }
     }
 
-    private boolean deleteSnapshot(Volume volume) {
+    private boolean deleteSnapshot(ModelVolume volume) {
         return deleteSnapshot(volume, Command.DeleteSnapshot::new);
     }
 
-    private boolean deleteSnapshot(Volume volume, BiFunction<VolumeId, Long, Command> command) {
+    private boolean deleteSnapshot(
+            ModelVolume volume, BiFunction<VolumeId, Long, Command> command) {
         if (volume.snapshots.isEmpty()) {
             return false;
         }
@@ -497,7 +548,7 @@ public final class CloneWorkload {
         return isDeleted;
     }
 
-    private void deferDeletion(Volume volume) {
+    private void deferDeletion(ModelVolume volume) {
         if (isApplied(
                 new Command.DeferVolumeDeletion(volume.id, record(volume).accessEpoch(), 0))) {
             volume.isDeleted = true;
@@ -505,7 +556,7 @@ public final class CloneWorkload {
         }
     }
 
-    private void forgetIfGone(Volume volume) {
+    private void forgetIfGone(ModelVolume volume) {
         if (volume.isDeleted && volume.snapshots.isEmpty()) {
             volumes.remove(volume);
         }
@@ -520,7 +571,7 @@ public final class CloneWorkload {
         return isAnyPurged;
     }
 
-    private boolean delete(Volume volume) {
+    private boolean delete(ModelVolume volume) {
         boolean isDeleted =
                 isApplied(new Command.DeleteVolume(volume.id, record(volume).accessEpoch()));
         if (isDeleted) {
@@ -536,304 +587,25 @@ public final class CloneWorkload {
         return outcome instanceof Outcome.Applied;
     }
 
-    // ---- contents
-
-    private void write(Volume volume, int index) {
-        Region region = region(volume, index);
-        long value = ++lastValue;
-        byte[] bytes = new byte[region.length()];
-        region.fill(ByteBuffer.wrap(bytes), value);
-        Payload data = Payload.of(bytes);
-        VolumeRecord record = record(volume);
-        change(
-                volume,
-                index,
-                value,
-                new PgRequest.Write(
-                        group(record, region),
-                        record.accessEpoch(),
-                        chunk(record.layer(), region),
-                        region.offset(),
-                        data,
-                        Region.checksums(region.offset(), data)));
-    }
-
-    private void discard(Volume volume, int index) {
-        Region region = region(volume, index);
-        if (region.length() % Sizes.BLOCK_BYTES != 0) {
-            return;
-        }
-        VolumeRecord record = record(volume);
-        BlockRange range =
-                new BlockRange(
-                        chunk(record.layer(), region),
-                        region.offset() / Sizes.BLOCK_BYTES,
-                        region.length() / Sizes.BLOCK_BYTES);
-        change(
-                volume,
-                index,
-                0,
-                new PgRequest.Trim(group(record, region), record.accessEpoch(), range));
-    }
-
-    private void change(Volume volume, int index, long value, PgRequest request) {
-        volume.doubtful = index;
-        volume.perhaps = value;
-        submit(
-                volume,
-                request,
-                reply -> {
-                    if (reply instanceof PgReply.Done) {
-                        volume.values[index] = value;
-                        volume.doubtful = -1;
-                    } else {
-                        checkReply(request, reply);
-                    }
-                });
-    }
-
-    private void see(Volume volume, Place place) {
-        VolumeRecord record = record(volume);
-        boolean isNewest = place.layer() == record.layer();
-        long[] values = isNewest ? volume.values : volume.snapshots.get(place.layer());
-        if (values == null) {
-            return; // deleted meanwhile
-        }
-        int index = place.region();
-        Region region = region(volume, index);
-        ChunkId chunk = chunk(place.layer(), region);
-        PgId group = group(record, region);
-        PgRequest request =
-                isNewest
-                        ? new PgRequest.Read(
-                                group,
-                                record.accessEpoch(),
-                                chunk,
-                                region.offset(),
-                                region.length())
-                        : new PgRequest.ReadSnapshot(
-                                group, chunk, region.offset(), region.length());
-        submit(
-                volume,
-                request,
-                reply -> {
-                    boolean isDoubtful = isNewest && volume.doubtful == index;
-                    if (reply instanceof PgReply.Done(Payload data, _)) {
-                        long value = region.value(data, 0);
-                        boolean isRight =
-                                value == values[index]
-                                        || values[index] == ANYTHING
-                                        || (isDoubtful && value == volume.perhaps);
-                        if (!isRight) {
-                            throw new Violation(
-                                    "layers",
-                                    "%s shows %s at %s, and not %s; layers %s"
-                                            .formatted(
-                                                    chunk,
-                                                    value,
-                                                    region.register(),
-                                                    values[index],
-                                                    record.layers()));
-                        }
-                        values[index] = value;
-                    } else if (reply instanceof PgReply.Unrecovered) {
-                        values[index] = ANYTHING;
-                    } else {
-                        checkReply(request, reply);
-                        return;
-                    }
-                    if (isDoubtful) {
-                        volume.doubtful = -1;
-                    }
-                });
-    }
-
-    private void diff(Volume volume) {
-        if (volume.snapshots.size() < 2) {
-            take(volume);
-            return;
-        }
-        List<Long> layers = new ArrayList<>(volume.snapshots.keySet());
-        long newer = layers.remove(random.nextInt(layers.size()));
-        long older = random.pick(layers);
-        long[] now = volume.snapshots.getOrDefault(newer, new long[0]);
-        long[] before = Arrays.copyOf(volume.snapshots.getOrDefault(older, now), now.length);
-        int index = random.nextInt(now.length / REGIONS);
-        BitSet differing = new BitSet();
-        for (int i = 0; i < REGIONS; i++) {
-            int at = index * REGIONS + i;
-            differing.set(
-                    i, now[at] != before[at] && now[at] != ANYTHING && before[at] != ANYTHING);
-        }
-        List<Region> regions = Region.ofChunk(volume.id, index);
-        PgRequest request =
-                new PgRequest.ListChanges(
-                        group(record(volume), regions.getFirst()),
-                        new ChunkId(volume.id, newer, index),
-                        1,
-                        Optional.of(new ChunkId(volume.id, older, index)));
-        submit(
-                volume,
-                request,
-                reply -> {
-                    if (reply instanceof PgReply.Done(Payload page, _)) {
-                        DiffCheck.check(request, ChunkPage.decode(page), regions, differing);
-                    } else {
-                        checkReply(request, reply);
-                    }
-                });
-    }
-
-    private static void checkReply(PgRequest request, PgReply reply) {
-        if (reply instanceof PgReply.Refused || reply instanceof PgReply.Damaged) {
-            throw new Violation("answer", request + " got " + reply);
-        }
-    }
-
-    /**
-     * @param done called with the answer, unless the process dies
-     */
-    private void submit(Volume volume, PgRequest request, Consumer<PgReply> done) {
-        Tools tools = volume.tools == null ? ground.tools() : volume.tools;
-        if (tools == null) {
-            return;
-        }
-        volume.tools = tools;
-        if (!tools.process().isAlive()) {
-            volume.isBusy = true;
-            volume.turn++;
-            shutOut(volume);
-            return;
-        }
-        volume.isBusy = true;
-        long turn = ++volume.turn;
-        tools.groups()
-                .submit(
-                        request,
-                        tools.shard(),
-                        reply -> {
-                            if (volume.turn == turn) {
-                                volume.isBusy = false;
-                                done.accept(reply);
-                            }
-                        });
-        watch(volume, turn, tools.process());
-    }
-
-    /** A dead process's request may still arrive, so older access epochs are fenced. */
-    private void watch(Volume volume, long turn, SimProcess process) {
-        world.after(
-                LOOK_NANOS,
-                () -> {
-                    if (volume.turn != turn || !volume.isBusy) {
-                        return;
-                    }
-                    if (process.isAlive()) {
-                        watch(volume, turn, process);
-                    } else {
-                        volume.turn++;
-                        shutOut(volume);
-                    }
-                });
-    }
-
-    private void shutOut(Volume volume) {
-        Tools tools = ground.tools();
-        VolumeRecord record = record(volume);
-        if (tools == null
-                || !isApplied(
-                        new Command.TakeOwnership(
-                                volume.id, record.accessEpoch(), tools.process().id()))) {
-            world.after(LOOK_NANOS, () -> shutOut(volume));
-            return;
-        }
-        volume.tools = tools;
-        Deque<PgId> groups = new ArrayDeque<>(groups(volume));
-        shutOut(volume, groups);
-    }
-
-    private void shutOut(Volume volume, Deque<PgId> groups) {
-        PgId group = groups.poll();
-        if (group == null) {
-            volume.isBusy = false;
-            return;
-        }
-        submit(
-                volume,
-                new PgRequest.Fence(group, volume.id, record(volume).accessEpoch()),
-                reply -> {
-                    if (!(reply instanceof PgReply.Installed)) {
-                        groups.add(group);
-                    }
-                    volume.isBusy = true;
-                    shutOut(volume, groups);
-                });
-    }
-
-    // ---- regions
-
-    private TreeSet<PgId> groups(Volume volume) {
-        TreeSet<PgId> groups = new TreeSet<>();
-        for (int index = 0; index < volume.values.length; index += REGIONS) {
-            groups.add(group(record(volume), region(volume, index)));
-        }
-        return groups;
-    }
-
-    private PgId group(VolumeRecord record, Region region) {
-        Pool of = ground.newest().pools().get(record.pool());
-        if (of == null) {
-            throw new IllegalStateException("no pool of " + record);
-        }
-        return record.placementGroup(region.chunk(), of);
-    }
-
-    private static Region region(Volume volume, int index) {
-        return Region.ofChunk(volume.id, index / REGIONS).get(index % REGIONS);
-    }
-
-    private static ChunkId chunk(long layer, Region region) {
-        return new ChunkId(region.volume(), layer, region.chunk());
-    }
-
-    private Place somewhere(Volume volume) {
-        List<Place> places = places(volume);
-        return random.pick(places);
-    }
-
-    private List<Place> places(Volume volume) {
-        List<Place> places = new ArrayList<>();
-        for (int index = 0; !volume.isDeleted && index < volume.values.length; index++) {
-            places.add(new Place(record(volume).layer(), index));
-        }
-        volume.snapshots.forEach((layer, values) -> {
-            for (int index = 0; index < values.length; index++) {
-                places.add(new Place(layer, index));
-            }
-        });
-        return places;
-    }
-
     // ---- final checks
 
     /** Queues a check of every region; nothing is changed meanwhile. */
     public void lookAtAll() {
-        volumes.forEach(volume -> volume.toSee.addAll(places(volume)));
+        volumes.forEach(volume -> volume.toSee.addAll(volume.places(ground.newest())));
     }
 
     /** Whether all checks and fills are done, and no request is in flight. */
     public boolean isAtRest() {
         return ground.newest().backups().bases().isEmpty()
                 && volumes.stream()
-                        .allMatch(volume ->
-                                !volume.isBusy && volume.toSee.isEmpty() && volume.doubtful < 0);
+                        .allMatch(volume -> volume.isSettled() && volume.toSee.isEmpty());
     }
 
     /** Deletes everything, clones before their parents. */
     public void deleteAll() {
         while (!volumes.isEmpty()) {
             boolean isLess = false;
-            for (Volume volume : List.copyOf(volumes)) {
+            for (ModelVolume volume : List.copyOf(volumes)) {
                 isLess |= deleteSnapshot(volume) || (!volume.isDeleted && delete(volume));
             }
             isLess |= purgeDeleted();

@@ -8,6 +8,8 @@ import io.ashlar.common.LayerSpan;
 import io.ashlar.common.VolumeId;
 import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.VolumeRecord;
+import io.ashlar.replication.PgRules;
+import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.replica.GroupContext;
 import io.ashlar.replication.group.replica.Replica;
 import java.util.ArrayDeque;
@@ -19,10 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a volume's blocks at their primary, through its layers: from the newest layer, falling back
- * to older ones (docs/protocol.md, "Layers"). Older layers are frozen, so they can be read at any
- * time. Owned by the group's shard.
+ * to older ones (docs/protocol.md, "Layers"). Older layers may be merged or freed as soon as the
+ * volume stops using them, so a result is valid only if {@link #isCurrent} holds when it arrives.
+ * Owned by the group's shard.
  */
 public final class LayeredReader {
+    /**
+     * What supplies the blocks that a volume's newest layer lacks.
+     *
+     * @param spans newest first
+     */
+    public record Underlay(List<LayerSpan> spans, @Nullable ExternalBase base) {}
+
+    private final PgRules rules;
     private final PrimaryTerm primary;
     private final GroupContext group;
     private final Replica replica;
@@ -30,11 +41,13 @@ public final class LayeredReader {
     private final BaseBlocks bases;
 
     public LayeredReader(
+            PgRules rules,
             PrimaryTerm primary,
             GroupContext group,
             Replica replica,
             BlockRepair repair,
             BaseBlocks bases) {
+        this.rules = rules;
         this.primary = primary;
         this.group = group;
         this.replica = replica;
@@ -48,46 +61,68 @@ public final class LayeredReader {
         return volume != null && chunk.layer() < volume.layer();
     }
 
-    /** Returns the layers below a chunk's newest layer, newest first. */
-    public List<LayerSpan> beneath(ChunkId chunk) {
-        VolumeRecord volume = group.view().volumes().get(chunk.volume());
-        return volume == null ? List.of() : volume.layers().beneath(volume.id());
+    /** Returns a volume's underlay in the current view; an empty one if it is deleted. */
+    public Underlay underlay(VolumeId id) {
+        VolumeRecord volume = group.view().volumes().get(id);
+        return new Underlay(volume == null ? List.of() : volume.layers().beneath(id), bases.of(id));
+    }
+
+    /** Whether what was read through this underlay is valid (docs/protocol.md, "Layered reads"). */
+    public boolean isCurrent(VolumeId volume, Underlay used) {
+        return used.equals(underlay(volume)) || !rules.has(Rule.LAYERS_UNCHANGED);
     }
 
     /**
      * Reads a range through all layers, once no write to it is in flight.
      *
      * @param done receives null if no member has it intact
-     * @param unavailable runs instead if the volume's base does not answer
+     * @param unavailable runs instead if the volume's base does not answer, or if the range's layer
+     *     has ceased to be the newest
      */
     public void read(BlockRange range, Consumer<@Nullable Blocks> done, Runnable unavailable) {
-        List<LayerSpan> beneath = beneath(range.chunk());
-        ExternalBase base = bases.of(range.chunk().volume());
+        VolumeId id = range.chunk().volume();
+        Underlay underlay = underlay(id);
+        Consumer<@Nullable Blocks> validate =
+                blocks -> {
+                    if (isCurrent(id, underlay)) {
+                        done.accept(blocks);
+                    } else if (isFrozen(range.chunk()) || group.isDeleted(id)) {
+                        unavailable.run();
+                    } else {
+                        read(range, done, unavailable);
+                    }
+                };
         repair.readLocal(
                 range,
                 own -> {
                     if (own == null) {
                         done.accept(null);
-                    } else if (base != null) {
-                        complete(beneath, base, range, own, done, unavailable);
                     } else {
-                        complete(beneath, range, own, done);
+                        complete(underlay, range, own, validate, unavailable);
                     }
                 });
     }
 
     /**
-     * Fills absent blocks from older layers. Passes null if no member has them intact.
+     * Fills absent blocks from the underlay. The caller must check that it is still current.
      *
+     * @param underlay from before {@code own} was read
      * @param own the range's blocks in the newest layer
+     * @param done receives null if no member has them intact
+     * @param unavailable runs instead if the base does not answer
      */
     public void complete(
-            List<LayerSpan> beneath,
+            Underlay underlay,
             BlockRange range,
             Blocks own,
-            Consumer<@Nullable Blocks> done) {
+            Consumer<@Nullable Blocks> done,
+            Runnable unavailable) {
+        List<LayerSpan> beneath = underlay.spans();
+        ExternalBase base = underlay.base();
         if (!own.hasAbsent()) {
             done.accept(own);
+        } else if (base != null) {
+            complete(beneath, base, range, own, done, unavailable);
         } else if (beneath.isEmpty()) {
             done.accept(own.over(Blocks.zeros(own.count())));
         } else {
@@ -96,11 +131,8 @@ public final class LayeredReader {
         }
     }
 
-    /**
-     * Like the method above, for a volume that had this base before {@code own} was read. It has
-     * older layers only after a recovery.
-     */
-    public void complete(
+    /** A volume with a base has older layers only after a recovery. */
+    private void complete(
             List<LayerSpan> beneath,
             ExternalBase base,
             BlockRange range,
@@ -186,7 +218,12 @@ public final class LayeredReader {
 
     /** Checks whether any older layer may contain blocks of the range. */
     public void mayBeInOlderLayers(BlockRange range, Consumer<Boolean> done) {
-        mayBeInOlderLayers(new ArrayDeque<>(beneath(range.chunk())), range, done);
+        VolumeId volume = range.chunk().volume();
+        Underlay underlay = underlay(volume);
+        mayBeInOlderLayers(
+                new ArrayDeque<>(underlay.spans()),
+                range,
+                isFound -> done.accept(isFound || !isCurrent(volume, underlay)));
     }
 
     private void mayBeInOlderLayers(

@@ -61,6 +61,12 @@ public interface PrimaryTerm {
     void afterReads(Runnable then);
 
     /**
+     * Runs the task once no backup serves reads with an older view than the current one, unless the
+     * term ends first. Such a backup may use layers that no reader of this view references.
+     */
+    void afterOlderLeases(Runnable then);
+
+    /**
      * Runs the task once all entries that were appended so far are committed and fsynced, unless
      * the term ends first.
      */

@@ -67,6 +67,10 @@ final class ChunkReclaim {
         Plan(VolumeId volume) {
             this.volume = volume;
         }
+
+        boolean isEmpty() {
+            return copies.isEmpty() && doubtful.isEmpty() && garbage.isEmpty() && moved.isEmpty();
+        }
     }
 
     private final PrimaryTerm primary;
@@ -101,6 +105,7 @@ final class ChunkReclaim {
      */
     void run(VolumeId volume, long index, @Nullable BitSet discarded, Runnable then) {
         environment.counters().layerScans.increment();
+        long newest = newestLayer(volume);
         replica.device()
                 .layers(
                         group.id(),
@@ -108,10 +113,29 @@ final class ChunkReclaim {
                         index,
                         group.shard(),
                         chunk -> {
-                            if (primary.isServing()) {
-                                execute(plan(volume, index, chunk, discarded), then);
+                            if (!primary.isServing()) {
+                                return;
+                            }
+                            if (newest != newestLayer(volume)
+                                    && environment.rules().has(Rule.MERGE_LOOKUP)) {
+                                // The lookup may lack the last writes to the layer that is now
+                                // frozen.
+                                run(volume, index, discarded, then);
+                                return;
+                            }
+                            Plan plan = plan(volume, index, chunk, discarded);
+                            if (plan.isEmpty()) {
+                                then.run();
+                            } else {
+                                primary.afterOlderLeases(() -> execute(plan, then));
                             }
                         });
+    }
+
+    /** 0 for a deleted volume. */
+    private long newestLayer(VolumeId id) {
+        VolumeRecord volume = group.view().volumes().get(id);
+        return volume == null ? 0 : volume.layer();
     }
 
     /** Stops the work on a volume that has left the pool; its chunks are {@link Sweep}'s now. */
@@ -179,7 +203,7 @@ final class ChunkReclaim {
             beginTurn(plan, () -> execute(plan, then));
         } else if (!plan.doubtful.isEmpty()) {
             inspect(plan, () -> execute(plan, then));
-        } else if (plan.garbage.isEmpty() && plan.moved.isEmpty()) {
+        } else if (plan.isEmpty()) {
             then.run();
         } else {
             Runnable trimMoved = () -> trim(plan.moved, primary::appendTrimOfMoved, then);

@@ -23,6 +23,8 @@ import io.ashlar.replication.group.shared.GroupEnvironment;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +53,8 @@ public final class Flattening implements MaintenanceTask {
 
     private VolumeId volume = new VolumeId(1);
 
-    /** The earliest time to retry after a failed pass. */
-    private long retryNanos;
-
-    /** After a complete pass, the last entry that it depends on; otherwise 0. */
-    private long passedSequence;
+    /** The earliest time of each job's next pass, so that one that fails delays no other. */
+    private final Map<Long, Long> retryNanos = new HashMap<>();
 
     /** The ancestor volumes still to be scanned. */
     private final Deque<VolumeId> beneath = new ArrayDeque<>();
@@ -78,15 +77,14 @@ public final class Flattening implements MaintenanceTask {
     /** Starts a job that has work for this group. */
     @Override
     public void onTick(long nowNanos) {
-        if (passedSequence > 0) {
-            finishIfCommitted();
-        }
-        if (job != null || !primary.isServing() || nowNanos - retryNanos < 0) {
+        retryNanos.values().removeIf(due -> nowNanos - due >= 0);
+        if (job != null || !primary.isServing()) {
             return;
         }
         for (JobRecord open : group.view().jobs().all().values()) {
             if (open.kind() instanceof JobKind.Flatten(var id, long since)
                     && open.isRunning()
+                    && !retryNanos.containsKey(open.id())
                     && open.left().contains(group.id())) {
                 VolumeRecord record = group.view().volumes().get(id);
                 if (record != null
@@ -94,7 +92,7 @@ public final class Flattening implements MaintenanceTask {
                         && !group.view().backups().bases().containsKey(id)) {
                     job = open;
                     volume = id;
-                    retryNanos = nowNanos + RETRY_NANOS;
+                    retryNanos.put(open.id(), nowNanos + RETRY_NANOS);
                     beneath.clear();
                     record.layers().below().stream()
                             .map(LayerSpan::volume)
@@ -129,8 +127,7 @@ public final class Flattening implements MaintenanceTask {
         JobRecord began = job;
         VolumeId next = beneath.poll();
         if (began != null && next == null) {
-            passedSequence = primary.nextSequence() - 1;
-            finishIfCommitted();
+            finish(began.id());
         } else if (next != null) {
             new ChunkWalk(
                             group,
@@ -144,19 +141,26 @@ public final class Flattening implements MaintenanceTask {
     }
 
     /**
-     * A host's write that the pass found in the volume's own layer may still be lost with this
-     * primary, leaving its block without the inherited data. So the group finishes only when all
-     * such entries are committed.
+     * A host's write that the pass found in the volume's own layer may still be lost, with this
+     * primary or in a power failure. Its block would then lack the inherited data. So the group
+     * finishes only when all such entries are committed and fsynced.
      */
-    private void finishIfCommitted() {
-        JobRecord began = job;
-        if (record() == null || began == null) {
-            passedSequence = 0;
-        } else if (replica.committed() >= passedSequence
-                || !environment.rules().has(Rule.FLATTEN_COMMITTED)) {
-            passedSequence = 0;
-            job = null;
-            group.finishJob(began.id());
+    private void finish(long id) {
+        Runnable report =
+                () -> {
+                    if (record() != null) {
+                        job = null;
+                        retryNanos.put(id, environment.clock().nanos() + RETRY_NANOS);
+                        group.finishJob(id);
+                    }
+                };
+        boolean skipsFsync =
+                !environment.rules().has(Rule.FLATTEN_FSYNCED)
+                        && primary.uncommittedRanges().isEmpty();
+        if (skipsFsync || !environment.rules().has(Rule.FLATTEN_COMMITTED)) {
+            report.run();
+        } else {
+            primary.afterCommit(report);
         }
     }
 
@@ -240,7 +244,10 @@ public final class Flattening implements MaintenanceTask {
                                 copy(range, blocks, began, () -> copy(ranges, done));
                                 gate.release(range);
                             },
-                            () -> gate.release(range)); // only a volume with a base can be refused
+                            () -> {
+                                gate.release(range);
+                                copy(range.chunk().index(), done); // the layer was frozen
+                            });
                 });
     }
 

@@ -158,8 +158,9 @@ public final class Sweep implements MaintenanceTask {
                         trim(foreign.subList(first.size(), foreign.size()), then);
                     }
                 };
-        // A just-flattened clone may still be reading from its origin.
-        primary.afterReads(() -> first.forEach(chunk -> trimIfForeign(chunk, onTrimmed)));
+        // A just-flattened clone may still be reading from its origin, here or on a backup.
+        Runnable trimAll = () -> first.forEach(chunk -> trimIfForeign(chunk, onTrimmed));
+        primary.afterOlderLeases(() -> primary.afterReads(trimAll));
     }
 
     private void trimIfForeign(ChunkId chunk, Runnable then) {

@@ -242,6 +242,13 @@ public final class Primary implements PrimaryTerm {
     }
 
     @Override
+    public void afterOlderLeases(Runnable then) {
+        if (!closed) {
+            readLeases.recallOlder(then);
+        }
+    }
+
+    @Override
     public void afterCommit(Runnable then) {
         if (!closed) {
             long sequence = pending.isEmpty() ? 0 : nextSequence - 1;

@@ -60,6 +60,9 @@ public final class ReadLeases {
 
     private long recallId;
 
+    /** Every lease was granted in a view with at least this index. */
+    private long recalledIndex;
+
     ReadLeases(Primary primary, GroupContext group, GroupEnvironment environment) {
         this.primary = primary;
         this.group = group;
@@ -163,6 +166,20 @@ public final class ReadLeases {
                             from.incarnation(),
                             borrow.sentNanos()));
         }
+    }
+
+    /** Runs the task once every lease holder has this node's view, or a newer one. */
+    void recallOlder(Runnable then) {
+        long index = group.viewIndex();
+        if (index == recalledIndex || !environment.rules().has(Rule.RECLAIM_AFTER_LEASES)) {
+            then.run();
+            return;
+        }
+        group.markActive();
+        recall(() -> {
+            recalledIndex = index;
+            then.run();
+        });
     }
 
     /** Recalls all leases, and runs the task once none is outstanding. */

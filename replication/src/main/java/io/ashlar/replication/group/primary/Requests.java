@@ -6,13 +6,11 @@ import io.ashlar.chunkstore.LogEntry;
 import io.ashlar.chunkstore.ReadResult;
 import io.ashlar.common.BlockRange;
 import io.ashlar.common.ChunkId;
-import io.ashlar.common.LayerSpan;
 import io.ashlar.common.Payload;
 import io.ashlar.common.PgId;
 import io.ashlar.common.Sizes;
 import io.ashlar.common.StageTimes.Span;
 import io.ashlar.common.VolumeId;
-import io.ashlar.metadata.state.ExternalBase;
 import io.ashlar.metadata.state.VolumeRecord;
 import io.ashlar.replication.PgReply;
 import io.ashlar.replication.PgRequest;
@@ -20,6 +18,7 @@ import io.ashlar.replication.PgRules.Rule;
 import io.ashlar.replication.group.blocks.BaseBlocks;
 import io.ashlar.replication.group.blocks.BlockRepair;
 import io.ashlar.replication.group.blocks.LayeredReader;
+import io.ashlar.replication.group.blocks.LayeredReader.Underlay;
 import io.ashlar.replication.group.blocks.RangeLock;
 import io.ashlar.replication.group.blocks.ReadModifyWrite;
 import io.ashlar.replication.group.replica.GroupContext;
@@ -99,7 +98,7 @@ public final class Requests {
         this.replica = replica;
         this.repair = new BlockRepair(primary, group, environment, replica, gate);
         this.bases = new BaseBlocks(primary, group, environment, replica, gate);
-        this.seen = new LayeredReader(primary, group, replica, repair, bases);
+        this.seen = new LayeredReader(environment.rules(), primary, group, replica, repair, bases);
         ReadModifyWrite blocks = new ReadModifyWrite(environment.rules(), gate, seen);
         this.comparisons = new CompareRequests(primary, environment.rules(), blocks);
         this.orWrites = new OrRequests(primary, blocks);
@@ -285,7 +284,10 @@ public final class Requests {
         finish(request, new PgReply.Fenced(accessFloor(request.what.volume())));
     }
 
-    private void admit(OwnerRequest request) {
+    /**
+     * Executes a request in the current view. A read whose layers have changed starts here again.
+     */
+    void admit(OwnerRequest request) {
         VolumeRecord volume = group.view().volumes().get(request.what.volume());
         if (volume == null) {
             if (request.what.volume().value() >= group.view().nextVolumeId()) {
@@ -660,15 +662,14 @@ public final class Requests {
             finish(request, new PgReply.Busy("its layer is frozen"));
             return;
         }
-        List<LayerSpan> beneath = seen.beneath(range.chunk());
-        ExternalBase base = bases.of(range.chunk().volume());
+        Underlay underlay = seen.underlay(range.chunk().volume());
         reads.add(request);
         boolean leaseBefore = environment.rules().has(Rule.READ_CHECK) || primary.hasLease();
         long beganNanos = environment.clock().nanos();
         LayerMaps.Route route =
-                request.readsAllLayers || base != null
+                request.readsAllLayers || underlay.base() != null
                         ? null
-                        : replica.layerMaps().route(range, beneath);
+                        : replica.layerMaps().route(range, underlay.spans());
         replica.read(
                 route == null ? range : route.source(),
                 result -> {
@@ -696,7 +697,7 @@ public final class Requests {
                     } else if (route != null) {
                         answerRead(request, range, route, result);
                     } else {
-                        answerRead(request, range, beneath, base, result);
+                        answerRead(request, range, underlay, result);
                     }
                 });
     }
@@ -714,30 +715,27 @@ public final class Requests {
     }
 
     private void answerRead(
-            OwnerRequest request,
-            BlockRange range,
-            List<LayerSpan> beneath,
-            @Nullable ExternalBase base,
-            ReadResult result) {
+            OwnerRequest request, BlockRange range, Underlay underlay, ReadResult result) {
         PgRequest.Read read = (PgRequest.Read) request.what;
         switch (result) {
-            case ReadResult.Ok(Blocks blocks) when base != null ->
-                    seen.complete(
-                            beneath,
-                            base,
-                            range,
-                            blocks,
-                            all -> answerRead(request, range, read.offset(), read.length(), all),
-                            () -> finish(request, BaseBlocks.UNAVAILABLE));
-            case ReadResult.Ok(Blocks blocks) -> {
-                if (!beneath.isEmpty() && blocks.hasAbsent()) {
-                    replica.layerMaps().onMiss(range.chunk(), beneath);
+            case ReadResult.Ok(Blocks own) when !own.hasAbsent() ->
+                    answerRead(request, range, read.offset(), read.length(), own);
+            case ReadResult.Ok(Blocks own) -> {
+                if (underlay.base() == null) {
+                    replica.layerMaps().onMiss(range.chunk(), underlay.spans());
                 }
                 seen.complete(
-                        beneath,
+                        underlay,
                         range,
-                        blocks,
-                        all -> answerRead(request, range, read.offset(), read.length(), all));
+                        own,
+                        all -> {
+                            if (seen.isCurrent(read.volume(), underlay)) {
+                                answerRead(request, range, read.offset(), read.length(), all);
+                            } else {
+                                admit(request);
+                            }
+                        },
+                        () -> finish(request, BaseBlocks.UNAVAILABLE));
             }
             case ReadResult.Corrupt(_, int block, String reason) -> {
                 environment.counters().corrupt.increment();

@@ -57,8 +57,8 @@ final class SnapshotRequests {
 
     /**
      * Reads from a snapshot's layers. They are immutable, so no lease or fence is needed: any
-     * primary whose view contains the snapshot has all of its data. Its blocks are trimmed once it
-     * is deleted, so the snapshot must still exist after the read.
+     * primary whose view contains the snapshot has all of its data. Its layers are merged or freed
+     * once it stops using them, so it must have the same ones after the read.
      */
     void read(OwnerRequest request, PgRequest.ReadSnapshot read, VolumeRecord volume) {
         SnapshotRecord snapshot = volume.layers().readable(read.chunk().layer());
@@ -76,9 +76,10 @@ final class SnapshotRequests {
                     request, new PgReply.Refused("no snapshot contains " + range + " any more"));
             return;
         }
+        List<LayerSpan> layers = snapshot.layers(volume.id());
         requests.beginRead(request);
         seen.readLayers(
-                snapshot.layers(volume.id()),
+                layers,
                 range,
                 blocks -> {
                     VolumeRecord now = group.view().volumes().get(volume.id());
@@ -86,6 +87,8 @@ final class SnapshotRequests {
                             || now.layers().readable(snapshot.layer()) == null
                             || !group.isPlaceOf(now, read.chunk().index())) {
                         requests.finish(request, new PgReply.Refused("the snapshot was deleted"));
+                    } else if (hasChanged(List.of(read.chunk()), List.of(layers))) {
+                        requests.admit(request);
                     } else {
                         requests.answerRead(request, range, read.offset(), read.length(), blocks);
                     }
@@ -191,17 +194,27 @@ final class SnapshotRequests {
             requests.finish(request, new PgReply.Refused("one of the snapshots was deleted"));
             return;
         }
+        List<List<LayerSpan>> layers = of.stream().map(this::layersOf).toList();
         requests.beginRead(request);
         scan.list(
                 of.getFirst().index(),
                 count,
-                page ->
-                        requests.finish(
-                                request,
-                                of.stream().anyMatch(each -> layersOf(each).isEmpty())
-                                                || group.isForeign(volume.id())
-                                        ? new PgReply.Refused("a snapshot was deleted")
-                                        : new PgReply.Done(page.encode(), new int[0])));
+                page -> {
+                    if (of.stream().anyMatch(each -> layersOf(each).isEmpty())
+                            || group.isForeign(volume.id())) {
+                        requests.finish(request, new PgReply.Refused("a snapshot was deleted"));
+                    } else if (!request.answered && hasChanged(of, layers)) {
+                        requests.admit(request);
+                    } else {
+                        requests.finish(request, new PgReply.Done(page.encode(), new int[0]));
+                    }
+                });
+    }
+
+    /** Whether these snapshots have other layers than those that a read has used. */
+    private boolean hasChanged(List<ChunkId> of, List<List<LayerSpan>> used) {
+        return environment.rules().has(Rule.LAYERS_UNCHANGED)
+                && !of.stream().map(this::layersOf).toList().equals(used);
     }
 
     private boolean isNotInViewYet(ChunkId chunk) {
