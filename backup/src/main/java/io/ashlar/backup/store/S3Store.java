@@ -142,15 +142,20 @@ final class S3Store implements ObjectStore {
                             name,
                             () -> {
                                 try {
-                                    return client.headObject(request ->
-                                                    request.bucket(bucket).key(prefix + name))
-                                            .contentLength();
+                                    Long bytes =
+                                            client.headObject(request ->
+                                                            request.bucket(bucket)
+                                                                    .key(prefix + name))
+                                                    .contentLength();
+                                    if (bytes != null) {
+                                        return bytes;
+                                    }
                                 } catch (S3Exception e) {
                                     if (e.statusCode() != 404) {
                                         throw e;
                                     }
-                                    return (long) get(name).length;
                                 }
+                                return (long) get(name).length;
                             }));
         } catch (StorageException e) {
             if (e.kind() == StorageException.Kind.MISSING) {

@@ -3,6 +3,8 @@ package io.ashlar.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -42,5 +44,27 @@ class DirectoryStoreTest {
         assertThatThrownBy(() -> store.get("series/x/a", 1, 3)).hasMessageContaining("truncated");
         store.delete("series/x/a");
         assertThat(store.size("series/x/a")).isEmpty();
+    }
+
+    @Test
+    void anObjectIsNeverReplaced() {
+        ObjectStore store = StoreLocation.directory(root).open();
+        store.put(ObjectStore.MARKER, new byte[] {1});
+        store.put(ObjectStore.MARKER, new byte[] {2});
+        assertThat(store.get(ObjectStore.MARKER)).containsExactly(1);
+        assertThat(store.list("")).hasSize(1);
+    }
+
+    /** Nodes with different user ids share the directory through its group. */
+    @Test
+    void newFilesAndDirectoriesGetThePermissionsOfTheRoot() throws IOException {
+        Files.setAttribute(root, "unix:mode", 03770);
+        ObjectStore store = StoreLocation.directory(root).open();
+        store.put(ObjectStore.MARKER, new byte[1]);
+        store.put("series/x/a", new byte[1]);
+        assertThat((int) Files.getAttribute(root.resolve("series/x"), "unix:mode") & 07777)
+                .isEqualTo(02770);
+        assertThat((int) Files.getAttribute(root.resolve("series/x/a"), "unix:mode") & 07777)
+                .isEqualTo(0660);
     }
 }

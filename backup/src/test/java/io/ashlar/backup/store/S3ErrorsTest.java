@@ -3,6 +3,7 @@ package io.ashlar.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.ashlar.common.Secret;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +39,7 @@ class S3ErrorsTest {
 
     private final Deque<Response> responses = new ConcurrentLinkedDeque<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private final List<Headers> headers = new CopyOnWriteArrayList<>();
     private HttpServer server;
     private ObjectStore store;
 
@@ -54,6 +57,7 @@ class S3ErrorsTest {
                                     + new String(
                                             exchange.getRequestBody().readAllBytes(),
                                             StandardCharsets.UTF_8));
+                    headers.add(exchange.getRequestHeaders());
                     Response response =
                             responses.size() > 1 ? responses.remove() : responses.element();
                     byte[] body =
@@ -76,7 +80,7 @@ class S3ErrorsTest {
                                 Secret.of(SECRET),
                                 "",
                                 StoreLocation.Options.NONE)
-                        .open();
+                        .open(_ -> {}, Map.of());
     }
 
     @AfterEach
@@ -159,5 +163,121 @@ class S3ErrorsTest {
         responses.add(new Response(200, "the whole object"));
 
         assertThatThrownBy(() -> store.get("a", 4, 5)).hasMessageContaining("ignores the range");
+    }
+
+    @Test
+    void anObjectIsNeverReplacedEvenByAServerWithoutConditionalWrites() {
+        responses.addAll(
+                List.of(
+                        Response.error(412, "PreconditionFailed"),
+                        Response.error(501, "NotImplemented"),
+                        new Response(200, "")));
+        assertThat(store.put("a", new byte[1])).isFalse();
+        assertThat(headers.getFirst().getFirst("If-None-Match")).isEqualTo("*");
+        assertThat(store.put("a", new byte[1])).isFalse();
+        assertThat(requests.getLast()).as("no PUT follows").isEqualTo("/bucket/rack/a null ");
+    }
+
+    @Test
+    void aDeniedDeletionIsToldFromOtherFailures() {
+        responses.add(Response.error(403, "AccessDenied"));
+        assertThatThrownBy(() -> store.delete("a"))
+                .isInstanceOfSatisfying(
+                        StorageException.class,
+                        e -> assertThat(e.kind()).isEqualTo(StorageException.Kind.UNDELETABLE));
+    }
+
+    @Test
+    void aListingShowsArchivedObjects() {
+        responses.add(
+                new Response(
+                        200,
+                        page("a", null)
+                                .body()
+                                .replace(
+                                        "<Size>",
+                                        "<StorageClass>DEEP_ARCHIVE</StorageClass><Size>")));
+        assertThat(store.list("packs")).containsExactly(new ObjectStore.Entry("a", 7, true));
+    }
+
+    private void get(
+            String endpoint,
+            String keyId,
+            StoreLocation.Options options,
+            Map<String, String> environment) {
+        responses.add(new Response(200, "data"));
+        Secret secret = Secret.of(keyId.isEmpty() ? "" : SECRET);
+        try (ObjectStore other =
+                new StoreLocation("s3://bucket/rack", endpoint, "", keyId, secret, "", options)
+                        .open(_ -> {}, environment)) {
+            assertThat(other.get("a")).hasSize(4);
+        }
+    }
+
+    private String address() {
+        return "127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @Test
+    void aSessionTokenIsSent() {
+        get(
+                "http://" + address(),
+                "id",
+                new StoreLocation.Options(Secret.of("token"), false, false),
+                Map.of());
+        assertThat(headers.getLast().getFirst("X-Amz-Security-Token")).isEqualTo("token");
+    }
+
+    @Test
+    void theCredentialChainSuppliesTheKey() {
+        Map<String, String> properties =
+                Map.of(
+                        "aws.disableEc2Metadata",
+                        "true",
+                        "aws.accessKeyId",
+                        "chained",
+                        "aws.secretAccessKey",
+                        SECRET);
+        System.getProperties().putAll(properties);
+        try {
+            get(
+                    "http://" + address(),
+                    "",
+                    new StoreLocation.Options(Secret.of(""), true, false),
+                    Map.of());
+        } finally {
+            properties.keySet().forEach(System::clearProperty);
+        }
+        assertThat(headers.getLast().getFirst("Authorization")).contains("Credential=chained/");
+    }
+
+    @Test
+    void aVirtualHostIsReachedThroughAProxyWithAPassword() {
+        get(
+                "http://localhost:1",
+                "id",
+                new StoreLocation.Options(Secret.of(""), false, true),
+                Map.of("http_proxy", "http://me:p%40ss@" + address()));
+        assertThat(requests.getLast()).startsWith("http://bucket.localhost:1/rack/a");
+        assertThat(headers.getLast().getFirst("Proxy-Authorization"))
+                .isEqualTo("Basic bWU6cEBzcw==");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'a.test, 127.0.0.1', true",
+        "127.0.0.0/8, true",
+        "*, true",
+        "27.0.0.1, false",
+        "127.1.0.0/16, false",
+        "'', false"
+    })
+    void noProxyNamesTheServersThatAreReachedDirectly(String noProxy, boolean isDirect) {
+        get(
+                "http://" + address(),
+                "id",
+                StoreLocation.Options.NONE,
+                Map.of("HTTP_PROXY", address(), "NO_PROXY", noProxy));
+        assertThat(requests.getLast()).startsWith(isDirect ? "/bucket" : "http://");
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.systemtests.cluster.DevCluster;
 import io.ashlar.systemtests.cluster.Program;
 import io.ashlar.systemtests.cluster.Waiting;
 import io.ashlar.systemtests.cluster.WithCluster;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -316,5 +317,92 @@ final class BackupIT {
         assertThat(shell.tryTo(add + "s3://nothing/here --access-key-id reader").errors())
                 .contains("create the bucket");
         assertThat(shell.run("ashlar backup repository list")).doesNotContain("wrong");
+    }
+
+    @Test
+    void backupsAreDeletedAndPrunedAndAnEmptiedRepositoryFailsVerification(DevCluster cluster)
+            throws Exception {
+        MirroredVolume volume = MirroredVolume.create(cluster, files, "freed", 16 * MIB);
+        shell.run(
+                "ashlar backup repository add freed s3://backups/freed --endpoint $S3_URL --key-file key");
+        shell.run("ashlar backup policy set freed freed --repository freed --every 0 --wait");
+        for (int run = 2; run <= 3; run++) {
+            volume.writeRandom(0, 2 * MIB);
+            shell.run("ashlar backup run freed --wait");
+        }
+        String series = shell.policy("freed").path("series").asString().substring(0, 8);
+        assertThat(shell.tryTo("ashlar backup delete freed " + series + "-2").errors())
+                .contains("--yes");
+        assertThat(shell.run("ashlar backup delete freed " + series + "-2 --yes"))
+                .contains("1 backups deleted, 2");
+        shell.run(
+                "ashlar backup verify freed --wait && ashlar backup policy set freed --keep-last 1 --yes");
+        assertThat(shell.run("ashlar backup prune freed --dry-run")).contains(series + "-1");
+        assertThat(shell.run("ashlar backup list freed")).contains(series + "-1", series + "-3");
+        shell.run("ashlar backup prune freed --yes");
+        assertThat(shell.run("ashlar backup list freed")).doesNotContain(series + "-1");
+
+        shell.run("ashlar volume delete freed --now --yes");
+        shell.awaitCondition("VOLUME_NOT_BACKED_UP", true);
+        shell.run("ashlar backup restore freed freed --wait");
+        MirroredVolume.of(cluster, "freed", volume.file()).assertEqual();
+        shell.awaitCondition("VOLUME_NOT_BACKED_UP", false);
+
+        shell.run("mkdir nas && ashlar backup repository add emptied $PWD/nas --key-file key");
+        shell.run("ashlar backup policy set freed --repository emptied --wait");
+        shell.run("ashlar backup delete freed " + series + " --series --force --yes");
+        assertThat(cluster.api(1).get("/v1/backup-repositories/freed/series")).isEmpty();
+
+        shell.run(
+                "printf rot | dd of=$(ls -S nas/series/*/packs/* | head -1) bs=1 seek=100000 conv=notrunc");
+        Program.Result salvage =
+                shell.tryTo(
+                        "ashlar backup extract nas freed part.img --key-file key --skip-damaged");
+        assertThat(salvage.exitCode()).isEqualTo(1);
+        assertThat(salvage.output()).containsPattern("65536 +65536");
+        shell.run("cmp -i 131072 part.img " + volume.file());
+
+        String lost = shell.policy("freed").at("/last/id").asString();
+        assertThat(shell.tryTo("rm -r nas/series && ashlar backup verify freed --wait").errors())
+                .contains(lost);
+        shell.awaitCondition("VOLUME_BACKUP_LOST", true);
+        shell.run(
+                "ashlar backup policy set freed --forget-lost --wait && ashlar backup verify freed --wait");
+    }
+
+    /**
+     * One node with a noexec /tmp, a proxy, the machine's CAs, and credentials in its environment.
+     */
+    @Test
+    @Tag("needs.root")
+    void aHardenedSiteBacksUpAndExtracts() throws Exception {
+        try (TunnelProxy proxy = new TunnelProxy(URI.create(s3.httpsUrl()).getPort())) {
+            Files.writeString(
+                    files.resolve("site.sh"),
+                    """
+                    set -e
+                    mkdir noexec
+                    mount -t tmpfs -o noexec none noexec
+                    export JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=$PWD/noexec https_proxy=%s no_proxy= SSL_CERT_FILE=%s
+                    trap 'ashlar dev stop --dir site' EXIT
+                    ashlar dev --detach --dir site --nodes 1 --port-offset %s --heap 512m --jvm-option=$JAVA_TOOL_OPTIONS
+                    export ASHLAR_API=http://127.0.0.1:%s
+                    place="--endpoint %s --credential-chain --key-file key"
+                    head -c 3M /dev/urandom > in.img
+                    ashlar volume import in.img db
+                    ashlar backup repository add site s3://backups/site $place
+                    ashlar backup policy set site db --repository site --wait
+                    ashlar backup extract s3://backups/site site out.img $place
+                    cmp in.img out.img
+                    """
+                            .formatted(
+                                    proxy.url(),
+                                    s3.certificate(),
+                                    PORTS + 340,
+                                    PORTS + 340 + 7480,
+                                    s3.httpsUrl()));
+            shell.run("unshare --mount sh site.sh");
+            assertThat(proxy.tunnels()).isPositive();
+        }
     }
 }

@@ -23,6 +23,8 @@ record Shell(DevCluster cluster, Path directory, S3Server s3) {
                 Map.of(
                         "ASHLAR_NO_BUILD",
                         "1",
+                        "AWS_EC2_METADATA_DISABLED",
+                        "true",
                         "ASHLAR_API",
                         cluster.apiUrl(1),
                         "S3_URL",
