@@ -54,6 +54,30 @@ tests:
               summary: 'ashlar: VOLUME_BACKUP_OVERDUE for policy/b'
               description: "'ashlar health' shows the effect and the remedy."
 
+  - name: lost backups raise a critical alert, and a lost volume a warning
+    interval: 1m
+    input_series:
+      - {series: 'ashlar_control_in_touch{job="ashlar", instance="a"}', values: 1x20}
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="VOLUME_BACKUP_LOST", severity="critical", subject="policy/a", muted="false"}'
+        values: 1x20
+      - series: 'ashlar_health_condition{job="ashlar", instance="a", code="VOLUME_NOT_BACKED_UP", severity="warning", subject="policy/b", muted="false"}'
+        values: 1x20
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: AshlarHealthCritical
+        exp_alerts:
+          - exp_labels: {job: ashlar, code: VOLUME_BACKUP_LOST, severity: critical, subject: policy/a}
+            exp_annotations:
+              summary: 'ashlar: VOLUME_BACKUP_LOST for policy/a'
+              description: "'ashlar health' shows the effect and the remedy."
+      - eval_time: 6m
+        alertname: AshlarHealthWarning
+        exp_alerts:
+          - exp_labels: {job: ashlar, code: VOLUME_NOT_BACKED_UP, severity: warning, subject: policy/b}
+            exp_annotations:
+              summary: 'ashlar: VOLUME_NOT_BACKED_UP for policy/b'
+              description: "'ashlar health' shows the effect and the remedy."
+
   - name: a split brain raises a critical alert, and a mirror that catches up nothing
     interval: 1m
     input_series:

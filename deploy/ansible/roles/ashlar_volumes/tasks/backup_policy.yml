@@ -9,11 +9,15 @@
 - name: Create or change the policy
   vars:
     wanted: "{{ lookup('ansible.builtin.template', 'backup_policy.json.j2', convert_data=false) | from_json }}"
-    present: "{{ ashlar_volumes_found.json | combine({'volumes': ashlar_volumes_found.json.volumes | default([]) | sort}) }}"
+    found: "{{ {'labels': [], 'project': '', 'volumes': [], 'lostVolumes': []} | combine(ashlar_volumes_found.json) }}"
+    present: "{{ found | combine({'volumes': found.volumes | sort}) }}"
     request:
       what: Set backup policy {{ policy.name }}
       method: PUT
       url: "{{ ashlar_volumes_found.url }}"
       body: "{{ wanted }}"
   ansible.builtin.include_tasks: request.yml
-  when: present | combine(wanted) != present
+  # Naming the volumes again clears the lost ones, except those that a selection has beyond the limit.
+  when: >-
+    present | combine(wanted) != present
+    or (present.lostVolumes and present.volumes | length + present.selectedVolumes | default([]) | length < 256)

@@ -26,6 +26,12 @@
       endpoint: "{{ repository.endpoint | default('') }}"
       region: "{{ repository.region | default('') }}"
       accessKeyId: "{{ repository.access_key_id | default('') | string }}"
+      credentialChain: "{{ repository.credential_chain | default(false) | bool }}"
+      virtualHost: "{{ repository.virtual_host | default(false) | bool }}"
+    # Only those that are set, since nodes of release 0.4 refuse them.
+    options:
+      secretSessionToken: "{{ repository.session_token | default('') | string }}"
+      create: "{{ repository.create | default(false) | bool }}"
     secrets:
       secretAccessKey: "{{ repository.secret_access_key | default('') | string }}"
       keySecret: "{{ '' if ansible_check_mode else lookup('ansible.builtin.file', repository.key_file | realpath) }}"
@@ -34,7 +40,9 @@
       what: Set repository {{ repository.name }}
       method: PUT
       url: "{{ ashlar_volumes_api }}/backup-repositories/{{ repository.name | string | urlencode }}"
-      body: "{{ location | dict2items | rejectattr('key', 'equalto', 'name') | items2dict | combine(secrets) }}"
+      body: >-
+        {{ location | combine(options) | dict2items | rejectattr('key', 'equalto', 'name') | selectattr('value')
+           | items2dict | combine(secrets) }}
       is_secret: true
   ansible.builtin.include_tasks: request.yml
   when: >-

@@ -31,6 +31,14 @@ export async function editPolicy(policy) {
       policy ? nothing : textField("Name", "name"),
       namesField("Repository", "repository", repositories, policy?.repository),
       await volumesField(policy?.volumes),
+      sideBySide(
+        textField("And those with labels", "labels", {
+          value: policy?.labels?.join(", "),
+          isOptional: true,
+          hint: "KEY or KEY=VALUE; all must match.",
+        }),
+        textField("Of project", "project", { value: policy?.project ?? "", isOptional: true }),
+      ),
       periodFields(shown),
       sideBySide(
         textField("Keep last", "last", { value: shown.keepLast }),
@@ -42,12 +50,14 @@ export async function editPolicy(policy) {
       rateField(shown.bytesPerSecond),
     ],
     submit: "Save",
-    change: ({ name, repository, volumes, every, at, last, daily, weekly, monthly, rate }) => ({
+    change: ({ name, repository, volumes, labels, project, every, at, last, daily, weekly, monthly, rate }) => ({
       method: "PUT",
       url: path`/v1/backup-policies/${policy?.name ?? unusedName(name, existing)}`,
       body: /** @satisfies {SetBackupPolicy} */ ({
         repository,
         volumes: parseList(volumes),
+        labels: parseList(labels),
+        project,
         everySeconds: parseSeconds(every),
         atSeconds: parseSeconds(at),
         keepLast: parseCount(last),

@@ -44,6 +44,9 @@ export async function addRepository() {
         textField("Access key ID", "accessKeyId", { isOptional }),
         textField("Secret access key", "secretAccessKey", { isOptional, isSecret: true }),
       ),
+      textField("Session token", "token", { isOptional, isSecret: true, hint: "Only for temporary credentials." }),
+      checkboxField("Use each node's own credentials, such as an instance role", "credentialChain"),
+      checkboxField("Address the bucket as a virtual host of the endpoint", "virtualHost"),
       linesField("CA certificate", "ca", {
         isOptional,
         hint: "In PEM format; only for an S3 server with a private CA.",
@@ -55,7 +58,7 @@ export async function addRepository() {
       checkboxField("I have a copy of the key outside this cluster", "hasCopy", { isRequired: true }),
     ],
     submit: "Add",
-    change: ({ name, url, endpoint, region, accessKeyId, secretAccessKey, ca, key }) => ({
+    change: ({ name, url, endpoint, region, accessKeyId, secretAccessKey, token, ca, key, ...options }) => ({
       method: "PUT",
       url: path`/v1/backup-repositories/${unusedName(name, existing)}`,
       body: /** @satisfies {SetBackupRepository} */ ({
@@ -64,6 +67,9 @@ export async function addRepository() {
         region: region || undefined,
         accessKeyId: accessKeyId || undefined,
         secretAccessKey: secretAccessKey || undefined,
+        secretSessionToken: token || undefined,
+        credentialChain: Boolean(options.credentialChain),
+        virtualHost: Boolean(options.virtualHost),
         keySecret: key,
         caCertificates: ca || undefined,
       }),
@@ -80,10 +86,40 @@ export async function checkRepository(name) {
   openMessage(
     `Repository ${name}`,
     checks.map(
-      ({ node, problem }) =>
-        html`<p class="notice ${problem ? "critical" : "good"}">Node ${node}: ${problem ?? "can read and write"}</p>`,
+      ({ node, problem, mayDelete }) =>
+        html`<p class="notice ${problem ? "critical" : "good"}">
+          Node ${node}: ${problem ?? "can read and write"}${mayDelete === false ? ", but not delete" : ""}
+        </p>`,
     ),
   );
+}
+
+/** @param {string} name */
+export function pruneRepository(name) {
+  openConfirmation({
+    verb: "Prune",
+    subject: `repository ${name}`,
+    effect: "The backups that its policies do not retain are deleted now, and all objects that no backup needs.",
+    change: { method: "POST", url: path`/v1/backup-repositories/${name}/prune` },
+    done: "Pruning",
+    isDestructive: true,
+  });
+}
+
+/**
+ * @param {string} repository
+ * @param {VolumeBackup} backup
+ */
+export function deleteBackup(repository, { id, time: taken }) {
+  openConfirmation({
+    verb: "Delete",
+    subject: `backup ${id}`,
+    effect: `The volumes can no longer be restored as they were at ${time(taken)}.`,
+    change: { method: "DELETE", url: path`/v1/backup-repositories/${repository}/backups/${id}` },
+    done: "Deleting",
+    next: "#/backups",
+    typedName: id,
+  });
 }
 
 /** @param {string} name */

@@ -4,7 +4,7 @@
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
 import { deletePolicy, editPolicy, runPolicy, verifyPolicy } from "../actions/policies.js";
-import { addRepository, checkRepository, removeRepository } from "../actions/repositories.js";
+import { addRepository, checkRepository, pruneRepository, removeRepository } from "../actions/repositories.js";
 import { Table } from "../components/table.js";
 import {
   action,
@@ -27,7 +27,7 @@ const policiesTable = new Table({
   noun: "policies",
   empty: "No volume is backed up. Add a repository, then create a policy.",
   key: ({ name }) => name,
-  searchText: ({ name, repository, volumes }) => [name, repository, ...volumes].join(" "),
+  searchText: (policy) => [policy.name, policy.repository, ...volumesOf(policy)].join(" "),
   columns: [
     {
       title: "Policy",
@@ -35,7 +35,7 @@ const policiesTable = new Table({
         html`<strong>${name}</strong><small>${bytes(repositoryBytes)} in ${anchor("backups", repository)}</small>`,
       sortKey: ({ name }) => name,
     },
-    { title: "Volumes", kind: "text", cell: ({ volumes }) => chips(volumes.map(volumeAnchor)) },
+    { title: "Volumes", kind: "text", cell: (policy) => chips(volumesOf(policy).map(volumeAnchor)) },
     { title: "State", kind: "text", cell: policyState },
     {
       title: "Last backup",
@@ -71,6 +71,7 @@ const repositoriesTable = new Table({
       kind: "buttons",
       cell: ({ name }) => [
         action("Check", () => checkRepository(name), { subject: name }),
+        action("Prune", () => pruneRepository(name), { subject: name }),
         action("Remove", () => removeRepository(name), { subject: name, needsAdmin: true, style: "danger" }),
       ],
     },
@@ -112,7 +113,12 @@ export function backupsPage({ poller }) {
 }
 
 /** @param {BackupPolicy} policy */
-function policyState({ error, task, isRequested, isVerifying, last, damaged }) {
+function volumesOf({ volumes, selectedVolumes }) {
+  return [...volumes, ...(selectedVolumes ?? [])];
+}
+
+/** @param {BackupPolicy} policy */
+function policyState({ error, task, isRequested, isVerifying, last, damaged, lostVolumes }) {
   if (error) {
     return [badge("Failing", "critical"), remark(error)];
   }
@@ -122,6 +128,9 @@ function policyState({ error, task, isRequested, isVerifying, last, damaged }) {
   }
   if (damaged.length > 0) {
     return badge(count(damaged.length, "damaged backup"), "critical");
+  }
+  if (lostVolumes) {
+    return [badge("Volumes lost", "warning"), remark(`Not backed up: ${lostVolumes.join(", ")}`)];
   }
   if (isRequested || isVerifying) {
     return badge("Waiting", "info");

@@ -1,9 +1,9 @@
 // The backups in one repository, newest first.
 
-/** @import { VolumeBackup } from "contract" */
+/** @import { BackupSeries, VolumeBackup } from "contract" */
 /** @import { Resource } from "../core/polling.js" */
 /** @import { Page } from "../core/router.js" */
-import { restoreBackup } from "../actions/repositories.js";
+import { deleteBackup, restoreBackup } from "../actions/repositories.js";
 import { Table } from "../components/table.js";
 import { action, badge, chips, loaded, pageHeading } from "../components/widgets.js";
 import { path, request } from "../core/api.js";
@@ -12,8 +12,8 @@ import { html, nothing } from "../core/libraries.js";
 
 /** @type {Page} */
 export function repositoryPage({ poller, name }) {
-  /** @type {Resource<VolumeBackup[]>} listed once, because the node reads the repository for it */
-  const backups = poller.once((signal) => request("GET", path`/v1/backup-repositories/${name}/backups`, { signal }));
+  /** @type {Resource<BackupSeries[]>} listed once, because the node reads the repository for it */
+  const series = poller.once((signal) => request("GET", path`/v1/backup-repositories/${name}/series`, { signal }));
   /** @type {Table<VolumeBackup>} */
   const table = new Table({
     noun: "backups",
@@ -34,11 +34,27 @@ export function repositoryPage({ poller, name }) {
       {
         title: "Actions",
         kind: "buttons",
-        cell: (backup) => action("Restore", () => restoreBackup(name, backup), { subject: backup.id }),
+        cell: (backup) => [
+          action("Restore", () => restoreBackup(name, backup), { subject: backup.id }),
+          action("Delete", () => deleteBackup(name, backup), { subject: backup.id, needsAdmin: true, style: "danger" }),
+        ],
       },
     ],
   });
   return () =>
     html`${pageHeading(html`<a href="#/backups">Backups</a> / ${name}`)}
-      <div class="card">${loaded(backups, (all) => table.render(all.toReversed()))}</div>`;
+      <div class="card">${loaded(series, (all) => [all.map(problemNotice), table.render(newestFirst(all))])}</div>`;
+}
+
+/** @param {BackupSeries} series */
+function problemNotice({ id, problem }) {
+  return problem ? html`<p class="notice critical">Series ${id.slice(0, 8)}: ${problem}</p>` : nothing;
+}
+
+/** @param {BackupSeries[]} all */
+function newestFirst(all) {
+  return all
+    .flatMap(({ backups }) => backups)
+    .toSorted((a, b) => a.time.localeCompare(b.time))
+    .toReversed();
 }

@@ -240,6 +240,7 @@ final class ConsoleActionsIT {
         cluster.ashlar("volume", "map", "db.restored", HOST, "--lun", "8");
         assertHolds(8, 1);
         browser.awaitText("main", "No restores in progress");
+        browser.perform("Prune offsite");
         browser.perform("Delete manual");
         browser.perform("Remove offsite", "Type offsite to confirm", "offsite");
         browser.awaitText("main", "No repositories");
